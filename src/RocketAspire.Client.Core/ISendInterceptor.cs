@@ -9,6 +9,10 @@ namespace RocketAspire.Client;
 public interface ISendInterceptor
 {
     /// <summary>Called once per message or batch, before the first attempt.</summary>
+    /// <remarks>
+    /// An outbox also calls it at <c>Publish</c>, and no other method follows that call. The properties that it sets there win over those
+    /// that it sets in the relay.
+    /// </remarks>
     void BeforeSend(SendContext send)
     {
     }

@@ -370,6 +370,9 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="SendInterception.BeforeStoring"/>
+    internal RocketMQMessage BeforeStoring(RocketMQMessage message) => SendInterception.BeforeStoring(_options, message, _logger);
+
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
 
     private sealed class Member(string group, TransactionResolver transactions) : IProducerMember

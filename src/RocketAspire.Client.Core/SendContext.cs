@@ -7,6 +7,8 @@ namespace RocketAspire.Client;
 /// <param name="messages">The message, or those of a batch.</param>
 public sealed class SendContext(string group, IReadOnlyList<RocketMQMessage> messages)
 {
+    private readonly IReadOnlyList<RocketMQMessage> _original = messages;
+
     /// <summary>The producer group without its namespace.</summary>
     public string Group { get; } = group;
 
@@ -19,17 +21,23 @@ public sealed class SendContext(string group, IReadOnlyList<RocketMQMessage> mes
     /// </summary>
     public IDictionary<object, object?> Items { get; } = new Dictionary<object, object?>();
 
+    /// <summary>The properties that interceptors have set.</summary>
+    internal HashSet<string> SetNames => field ??= new(StringComparer.Ordinal);
+
     /// <summary>Sets a property of all messages. Only calls in <see cref="ISendInterceptor.BeforeSend"/> have an effect.</summary>
     /// <exception cref="ArgumentException">The name is reserved, or the name or the value is empty or contains a separator.</exception>
     public void SetProperty(string name, string value)
     {
         MessageRules.CheckProperty(name, value);
-        Messages =
-        [
-            .. Messages.Select(message => message with
-            {
-                Properties = new Dictionary<string, string>(message.Properties, StringComparer.Ordinal) { [name] = value },
-            }),
-        ];
+        SetNames.Add(name);
+        Messages = [.. Messages.Select(WithProperty)];
+
+        RocketMQMessage WithProperty(RocketMQMessage message, int index) =>
+            _original[index].Properties is FixedProperties given && given.Names.Contains(name)
+                ? message
+                : message with
+                {
+                    Properties = new Dictionary<string, string>(message.Properties, StringComparer.Ordinal) { [name] = value },
+                };
     }
 }

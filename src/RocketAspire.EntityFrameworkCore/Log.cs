@@ -26,7 +26,7 @@ internal static partial class Log
     public static partial void TransactionFailed(ILogger logger, string group, string messageId);
 
     [LoggerMessage(7, LogLevel.Warning, "In group {Group}, messages of {First} and {Second} have the same inbox key {Key}, so the inbox "
-        + "skips one of them as a duplicate. If they are different events, give them different ids, or keys that name the kind of event")]
+        + "skips one of them as a duplicate. If they are different events, give them keys that name the kind of event")]
     public static partial void KeyShared(ILogger logger, string group, string first, string second, string key);
 
     [LoggerMessage(10, LogLevel.Warning, "In {Outbox}, the relay sends messages of a context that was made with new. They have the default "
@@ -35,10 +35,6 @@ internal static partial class Log
 
     [LoggerMessage(11, LogLevel.Warning, "The application stops, and {Outbox} may have unsent messages. The next relay sends them")]
     public static partial void StopsWithUnsent(ILogger logger, OutboxTarget outbox);
-
-    [LoggerMessage(12, LogLevel.Warning, "In {Outbox}, each open transaction that has published blocks the relay. To prevent this, run "
-        + "ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT ON")]
-    public static partial void ReadsBlock(ILogger logger, OutboxTarget outbox);
 
     [LoggerMessage(13, LogLevel.Error, "In group {Group}, a middleware gives the handler other services than the inbox has, so the inbox "
         + "neither saves the handler's changes nor commits them with the key. Add this middleware before UseInbox")]

@@ -18,13 +18,15 @@ public static class RocketMQDbContextExtensions
     /// </remarks>
     /// <param name="payload">It is serialized now, so it can't contain a key that the database generates later.</param>
     /// <param name="shardingKey">The relay sends the messages of one topic and key in order. Default: no order.</param>
+    /// <param name="delay">The time from now until consumers get the message. It may exceed the brokers' limit. Default: none.</param>
     /// <returns>The id with which the relay sends the message.</returns>
     /// <exception cref="ArgumentException">
-    /// The payload is null, its type has no <see cref="RocketMQTopicAttribute"/>, it is a message with another sharding key, or brokers
-    /// don't accept such a message.
+    /// The payload is null, its type has no <see cref="RocketMQTopicAttribute"/>, it is a message with another sharding key or delay, or
+    /// brokers don't accept such a message.
     /// </exception>
     /// <inheritdoc cref="Publish(DbContext, RocketMQMessage)" path="/exception[2]"/>
-    public static string Publish<T>(this DbContext db, T payload, string? shardingKey = null) => Add(db, null, payload, shardingKey);
+    public static string Publish<T>(this DbContext db, T payload, string? shardingKey = null, TimeSpan? delay = null) =>
+        Add(db, null, payload, shardingKey, delay);
 
     /// <summary>Adds a message to the change tracker. The next save or commit stores it, and the relay then sends it.</summary>
     /// <remarks>
@@ -41,11 +43,11 @@ public static class RocketMQDbContextExtensions
 
     /// <summary>Adds a payload or a <see cref="RocketMQMessage"/> for the cluster of <c>AddKeyedRocketMQOutbox</c>.</summary>
     /// <param name="name">The name that was passed to <c>AddKeyedRocketMQOutbox</c>.</param>
-    /// <inheritdoc cref="Publish{T}(DbContext, T, string?)"/>
-    public static string PublishTo<T>(this DbContext db, string name, T payload, string? shardingKey = null)
+    /// <inheritdoc cref="Publish{T}(DbContext, T, string?, TimeSpan?)"/>
+    public static string PublishTo<T>(this DbContext db, string name, T payload, string? shardingKey = null, TimeSpan? delay = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
-        return Add(db, name, payload, shardingKey);
+        return Add(db, name, payload, shardingKey, delay);
     }
 
     /// <summary>
@@ -65,13 +67,16 @@ public static class RocketMQDbContextExtensions
             RocketMQReceivedMessage.Create(OutboxCodec.Read(row.MessageId, row.Topic, row.Headers, row.Body)));
     }
 
-    private static string Add<T>(DbContext db, string? connection, T payload, string? shardingKey)
+    private static string Add<T>(DbContext db, string? connection, T payload, string? shardingKey, TimeSpan? delay)
     {
         var target = ContextOutboxes.Find(db, connection);
         var message = payload as RocketMQMessage ?? target?.Producer.CreateMessage(payload)
             ?? RocketMQMessage.Of(RocketMQProducerExtensions.TopicOf(payload), payload);
         if (shardingKey is not null && message.ShardingKey is { } own && own != shardingKey)
             throw new ArgumentException($"the message already has the sharding key '{own}': pass only one", nameof(shardingKey));
+        if (delay is not null && message.DeliverAfter is { } other && other != delay)
+            throw new ArgumentException($"the message already has a delay of {other}: pass only one", nameof(delay));
+        if (delay is not null) message = message with { DeliverAfter = delay };
         var id = ContextOutboxes.Add(db, target, connection, shardingKey is null ? message : message with { ShardingKey = shardingKey });
         ClientScope.Current?.Publishing(id, message);
         return id;

@@ -51,10 +51,13 @@ public sealed class RocketMQOutbox<TContext>
 }
 
 /// <summary>The number and age of the unsent messages in an outbox.</summary>
-/// <param name="Pending">The number of messages that no broker has acknowledged.</param>
+/// <param name="Pending">The number of messages that no broker has acknowledged, including those with too long a delay.</param>
 /// <param name="Failed">The number of pending messages whose last send failed.</param>
 /// <param name="Refused">The number of failed messages that retrying alone can't deliver, for example without a permission.</param>
-/// <param name="OldestAge">The time since the oldest pending message was published. It is zero for an empty outbox.</param>
+/// <param name="OldestAge">
+/// The time since the oldest pending message was published. It is zero for an empty outbox. A message whose delay brokers don't take yet
+/// counts from its time of delivery.
+/// </param>
 public sealed record RocketMQOutboxStatus(long Pending, long Failed, long Refused, TimeSpan OldestAge);
 
 /// <summary>A message whose last send failed.</summary>

@@ -25,7 +25,7 @@ internal static class OutboxSnippets
         db.Orders.Add(order);
         db.Publish(new OrderPlaced(order.Id), shardingKey: order.Customer);
         await db.SaveChangesAsync();
-        db.Publish(RocketMQMessage.Of("Reminders", order) with { DeliverAfter = TimeSpan.FromMinutes(30) });
+        db.Publish(new OrderPlaced(order.Id), delay: TimeSpan.FromDays(14));
         db.PublishTo("partners", new OrderPlaced(order.Id));
     }
 

@@ -104,7 +104,7 @@ public abstract class DatabaseServerTests : DatabaseTests
     public async Task A_transaction_that_commits_late_holds_nothing_back_and_precedes_what_is_published_after_it()
     {
         await using var site = await StartAsync();
-        var shop = await site.StartAsync();
+        var shop = await site.StartAsync(Instances.RefuseFlagged);
         var isSaved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var mayCommit = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var late = shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
@@ -121,7 +121,7 @@ public abstract class DatabaseServerTests : DatabaseTests
         {
             await shop.PublishAsync("ann", Enumerable.Range(0, 100));
             await shop.WaitForAsync(0);
-            var refused = RocketMQMessage.Of("Refused", 1) with { DeliverAfter = TimeSpan.FromDays(400) };
+            var refused = Instances.Refused("Refused");
             await shop.SaveAsync(db => _ = Enumerable.Range(0, 100).Select(_ => db.Publish(refused, "bob")).ToList());
             await shop.WaitForAsync(100, failed: 1);
             await shop.PublishAsync("ann", 100);

@@ -275,7 +275,7 @@ public abstract partial class DatabaseTests
         return await host.Services.GetRequiredService<InboxTransaction<ShopDb>>().RunAsync(
             new("parcels", messages, scope.ServiceProvider),
             (call, _) => script.PackAsync(db, call.Messages.Select(static message => message.Read<OrderPlaced>())),
-            static message => message.MessageId, TimeSpan.FromDays(1), Ct);
+            keyOf: null, TimeSpan.FromDays(1), Ct);
     }
 
     private static async Task SettleAsync(Site site, IHost shop)

@@ -57,7 +57,7 @@ public abstract partial class DatabaseTests
         resumes.SetResult();
         await site.RocketMQ.WaitForMessagesAsync("Orders", noticesPause ? 5 : 7, cancellationToken: Ct);
         await paused.StopAsync(Ct);
-        if (!noticesPause) Assert.Equal("other", (await db.Set<OutboxLeaseRow>().SingleAsync(Ct)).Owner);
+        if (!noticesPause) Assert.Equal("other", (await db.Set<OutboxLeaseRow>().FindAsync(["rocketmq"], Ct))!.Owner);
         await db.Set<OutboxLeaseRow>().ExecuteDeleteAsync(Ct);
         await (await site.StartAsync()).WaitForAsync(0);
         var ids = await site.IdsAsync();
@@ -69,7 +69,7 @@ public abstract partial class DatabaseTests
     public async Task A_refused_message_blocks_only_its_key_shows_in_health_and_metrics_and_can_be_discarded()
     {
         await using var site = await StartAsync();
-        var shop = await site.StartAsync();
+        var shop = await site.StartAsync(Instances.RefuseFlagged);
         var gauges = new ConcurrentDictionary<string, double>();
         using var listener = new MeterListener();
         var meters = shop.Services.GetRequiredService<IMeterFactory>();
@@ -82,7 +82,7 @@ public abstract partial class DatabaseTests
         await shop.SaveAsync(static db =>
         {
             db.Publish(new OrderPlaced(1), "ann");
-            db.Publish(RocketMQMessage.Of("Orders", new OrderPlaced(2)) with { DeliverAfter = TimeSpan.FromDays(400) }, "ann");
+            db.Publish(Instances.Refused("Orders"), "ann");
             db.Publish(new OrderPlaced(3), "ann");
         });
         await shop.WaitForAsync(2, failed: 1);
@@ -220,6 +220,54 @@ public abstract partial class DatabaseTests
         });
         await shop.WaitForAsync(0);
         Assert.Equal([2, 3], (await site.IdsAsync("Stuck", "bob")).Distinct());
+    }
+
+    [Theory]
+    [InlineData("5.5", "true", 12)]
+    [InlineData("5.5", "false", 14)]
+    [InlineData("4.9", "true", 14)]
+    public async Task A_long_delay_waits_in_the_outbox_without_a_failure_and_holds_up_nothing(string release, string hasTimers, int days)
+    {
+        var settings = release == "4.9" ? [] : new Dictionary<string, string> { ["timerWheelEnable"] = hasTimers };
+        await using var site = await StartAsync(cluster: new() { BehaveLike = release, BrokerSettings = settings });
+        var shop = await site.StartAsync(builder => builder.Services.AddSingleton(site.RocketMQ.Time));
+        await shop.SaveAsync(static db =>
+        {
+            db.Publish(new OrderPlaced(0), "ann", TimeSpan.FromDays(400));
+            foreach (var id in (int[])[1, 2, 3]) db.Publish(new OrderPlaced(id), "ann", TimeSpan.FromDays(14));
+            db.Publish(new OrderPlaced(4), "ann");
+        });
+        await shop.WaitForAsync(4);
+        await site.RocketMQ.AdvanceAsync(TimeSpan.FromDays(10), Ct);
+        await shop.PublishAsync("ann", 5);
+
+        await shop.WaitForAsync(4);
+        Assert.Equal(TimeSpan.Zero, (await shop.Outbox().GetStatusAsync(Ct)).OldestAge);
+        Assert.Equal(HealthStatus.Healthy, (await shop.HealthAsync()).Status);
+        Assert.DoesNotContain(await site.IdsAsync(), static id => id < 4);
+        await site.RocketMQ.AdvanceAsync(TimeSpan.FromDays(days - 10), Ct);
+        await shop.WaitForAsync(1);
+        if (days < 14) Assert.DoesNotContain(await site.IdsAsync(), static id => id < 4);
+        await site.RocketMQ.AdvanceAsync(TimeSpan.FromDays(14 - days) + TimeSpan.FromSeconds(2), Ct);
+        await Eventually.TrueAsync("the delayed messages", async () =>
+            (await site.IdsAsync()).Where(static id => id < 4).Order().ToList() is [1, 2, 3]);
+    }
+
+    [Fact]
+    public async Task A_delay_that_an_earlier_version_has_marked_as_refused_no_longer_blocks_its_key()
+    {
+        await using var site = await StartAsync();
+        var old = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+        await old.SaveAsync(static db => db.Publish(new OrderPlaced(1), "ann", TimeSpan.FromDays(14)));
+        await using var db = site.Open();
+        await db.Set<OutboxRow>().ExecuteUpdateAsync(
+            static set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash).SetProperty(static row => row.Attempts, 9)
+                .SetProperty(static row => row.IsRefused, true).SetProperty(static row => row.Error, "timer message illegal"),
+            Ct);
+        await old.PublishAsync("ann", 2);
+
+        await (await site.StartAsync()).WaitForAsync(1);
+        Assert.Equal([2], await site.IdsAsync());
     }
 
     [Fact]

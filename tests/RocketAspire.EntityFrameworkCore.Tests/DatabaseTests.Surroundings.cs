@@ -108,19 +108,36 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
-    public async Task One_id_on_two_kinds_of_messages_causes_a_warning()
+    public async Task One_key_of_the_application_on_two_kinds_of_messages_causes_a_warning()
     {
         await using var site = await StartAsync();
         var shop = await site.StartAsync(static builder =>
         {
             builder.Services.AddSingleton(new Script());
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "placed || paid",
-                configureSettings: static consumer => consumer.UseInbox<ShopDb>());
+                configureSettings: static consumer => consumer.UseInbox<ShopDb>(static message => message.MessageId));
         });
 
         foreach (var tag in (string[])["placed", "paid"]) await site.RocketMQ.SendAsync(Placed(1) with { Tag = tag }, Ct);
         await SettleAsync(site, shop);
         Assert.True(site.Logs.Contains("have the same inbox key order-1"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_id_on_two_kinds_of_messages_fails_the_second_delivery(bool isBatch)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(Packing(new Script()));
+        var paid = RocketMQReceivedMessage.Create(Placed(1) with { Tag = "paid" });
+        if (!isBatch) await HandleAsync(shop, new Script(), Received(1));
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            HandleAsync(shop, new Script(), isBatch ? [Received(1), paid] : [paid]));
+        Assert.Contains("order-1 in Orders (paid) as a duplicate of order-1 in Orders (placed)", refusal.Message);
+        await HandleAsync(shop, new Script(), Received(1), Received(1));
+        Assert.Equal([1], await site.ParcelsAsync());
     }
 
     [Fact]

@@ -322,10 +322,13 @@ public abstract partial class DatabaseTests
 
     protected abstract Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync();
 
-    private protected async Task<Site> StartAsync(bool createsTables = true, bool autoCreation = true, int masters = 1)
+    private protected Task<Site> StartAsync(bool createsTables = true, bool autoCreation = true, int masters = 1) =>
+        StartAsync(cluster: new() { AutoCreation = autoCreation, Masters = masters }, createsTables);
+
+    private protected async Task<Site> StartAsync(RocketMQTestServerOptions cluster, bool createsTables = true)
     {
         var useDatabase = await CreateDatabaseAsync();
-        var site = new Site(await RocketMQTestServer.StartAsync(new() { AutoCreation = autoCreation, Masters = masters }, Ct), useDatabase);
+        var site = new Site(await RocketMQTestServer.StartAsync(cluster, Ct), useDatabase);
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         await using var db = site.Open();
         if (createsTables) await db.Database.EnsureCreatedAsync(Ct);

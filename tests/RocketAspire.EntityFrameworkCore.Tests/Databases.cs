@@ -12,9 +12,12 @@ public sealed class SqliteTests : DatabaseTests, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    protected override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync() =>
-        Task.FromResult<Action<DbContextOptionsBuilder>>(options => options.UseSqlite(
-            $"Data Source={_folder["shop.db"]};Pooling=False", static sqlite => sqlite.ExecutionStrategy(static d => new QuickRetries(d))));
+    protected override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
+    {
+        var connection = $"Data Source={_folder[$"{Guid.NewGuid():N}.db"]};Pooling=False";
+        return Task.FromResult<Action<DbContextOptionsBuilder>>(options =>
+            options.UseSqlite(connection, static sqlite => sqlite.ExecutionStrategy(static d => new QuickRetries(d))));
+    }
 }
 
 [Trait("Run", "Long")]

@@ -50,7 +50,7 @@ public sealed class HandlerTests : SqliteSite
         foreach (var group in (string[])["before", "batches", "own"])
             await Site.RocketMQ.WaitUntilConsumedAsync("Orders", group, cancellationToken: Ct);
         Assert.Equal([1, 1, 1], await Site.ParcelsAsync());
-        Assert.Equal(["batches order-1", "before order-1", "own key"], await KeysAsync());
+        Assert.Equal(["batches order-1 in Orders (placed)", "before order-1 in Orders (placed)", "own key"], await KeysAsync());
     }
 
     [Theory]

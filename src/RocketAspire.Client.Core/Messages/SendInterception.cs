@@ -26,6 +26,13 @@ internal sealed class SendInterception
         return send;
     }
 
+    /// <summary>Calls the interceptors for a message that an outbox stores, and returns it with their properties.</summary>
+    public static RocketMQMessage BeforeStoring(RocketMQProducerOptions options, RocketMQMessage message, ILogger logger)
+    {
+        if (Begin(options, [message], logger) is not { _context: { SetNames.Count: > 0 } send }) return message;
+        return message with { Properties = new FixedProperties(send.Messages[0].Properties.ToDictionary(), send.SetNames) };
+    }
+
     public void Succeeded(SendResult? result) => _chain.End(interceptor => interceptor.AfterSend(_context, result));
 
     public void Failed(Exception error) => _chain.End(interceptor => interceptor.SendFailed(_context, error));

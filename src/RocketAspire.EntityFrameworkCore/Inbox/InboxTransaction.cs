@@ -35,17 +35,17 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         }
 
         SqliteFile.Demand(db);
+        var usesIds = keyOf is null;
         keyOf ??= static message => message.MessageId;
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
         var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
-        foreach (var (message, row) in all) _sharedKeys.Check(message, row);
-        var keys = all.DistinctBy(static one => one.Row.Id).ToList();
+        if (!usesIds) all.ForEach(one => _sharedKeys.Check(one.Message, one.Row));
         var hasRun = false;
         try
         {
             // When the answer to a commit is lost, the strategy's next attempt finds the keys and skips the handler.
             return await db.Database.CreateExecutionStrategy().ExecuteAsync(
-                attempt => AttemptAsync(db, call, HandleOnce, keys, attempt), token).ConfigureAwait(false);
+                attempt => AttemptAsync(db, call, HandleOnce, all, usesIds, attempt), token).ConfigureAwait(false);
         }
         catch (Exception e) when (ContextSource.WhyTableIsMissing(db, e) is { } remedy)
         {
@@ -70,7 +70,8 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
             {
                 Id = InboxKeys.IdOf(call.Group, key),
                 ConsumerGroup = call.Group,
-                MessageKey = ModelCheck.Cut<InboxRow>(db, nameof(InboxRow.MessageKey), DeadLetters.Fit(key)),
+                MessageKey = ModelCheck.Cut<InboxRow>(
+                    db, nameof(InboxRow.MessageKey), DeadLetters.Fit(usesIds ? SharedIds.TextOf(key, message) : key)),
                 HandledAtMs = nowMs,
                 ExpiresAtMs = nowMs + (long)retention.TotalMilliseconds,
             }
@@ -79,15 +80,17 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
     }
 
     private async Task<ConsumeResult> AttemptAsync(
-        TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> keys,
-        CancellationToken token)
+        TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> all,
+        bool usesIds, CancellationToken token)
     {
+        var keys = all.DistinctBy(static one => one.Row.Id).ToList();
         var isCommitted = false;
         try
         {
             var fresh = await InboxKeys.BeginAsync(db, keys.ConvertAll(static one => one.Row), token).ConfigureAwait(false);
             if (fresh.Count < call.Messages.Count)
             {
+                if (usesIds) await SharedIds.RefuseAsync(db, all.Select(static one => one.Row), fresh, token).ConfigureAwait(false);
                 Log.DuplicatesSkipped(logger, call.Group, call.Messages.Count - fresh.Count, call.Messages[0].MessageId);
                 if (fresh.Count == 0) return ConsumeResult.Success;
                 call = call with { Messages = [.. keys.Where(one => fresh.Contains(one.Row)).Select(static one => one.Message)] };

@@ -5,8 +5,8 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
 /// <summary>
-/// Warns when two kinds of messages have the same key, because the inbox skips the second one. It remembers only this process's latest
-/// keys, which is enough to show the mistake in a test.
+/// Warns when the application's function gives two kinds of messages the same key, which can be on purpose. It remembers only this
+/// process's latest keys, which is enough to show the mistake in a test.
 /// </summary>
 internal sealed class SharedKeyWatch(ILogger logger)
 {
@@ -16,9 +16,11 @@ internal sealed class SharedKeyWatch(ILogger logger)
     private readonly Dictionary<string, string> _kinds = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string First, string Second)> _warned = [];
 
+    public static string KindOf(RocketMQReceivedMessage message) => message.Tag is { } tag ? $"{message.Topic} ({tag})" : message.Topic;
+
     public void Check(RocketMQReceivedMessage message, InboxRow row)
     {
-        var kind = message.Tag is { } tag ? $"{message.Topic} ({tag})" : message.Topic;
+        var kind = KindOf(message);
         lock (_gate)
         {
             if (_kinds.Count == MostKeys) _kinds.Clear();

@@ -10,12 +10,15 @@ internal sealed record PendingMessage(long Id, long KeyHash, string MessageId, s
     public byte[]? Body { get; init; }
 }
 
-/// <summary>The unsent messages of one connection. A row is held once it or an earlier row of its key has failed.</summary>
+/// <summary>
+/// The unsent messages of one connection. A row is held once it or an earlier row of its key has failed. It is postponed while brokers
+/// refuse its delay.
+/// </summary>
 internal interface IOutboxStore
 {
     public const int PageRows = 500;
 
-    /// <summary>Returns the first ready row, or else a held one; null for an empty outbox.</summary>
+    /// <summary>Returns the first ready row, or else a held one, or else the next postponed one; null for an empty outbox.</summary>
     Task<FirstRow?> PeekAsync(CancellationToken token);
 
     /// <summary>Always reads from the start, because a row with a lower id can appear at any time.</summary>
@@ -23,6 +26,9 @@ internal interface IOutboxStore
 
     /// <summary>Returns held rows by key, and those of one key in their order.</summary>
     Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token);
+
+    /// <summary>Returns the postponed rows that are due until a time, the earliest first.</summary>
+    Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token);
 
     /// <summary>Returns those of the keys that have held rows.</summary>
     Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token);
@@ -38,6 +44,9 @@ internal interface IOutboxStore
     /// <summary>Holds rows whose sends failed in the same manner and equally often.</summary>
     Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token);
 
+    /// <summary>Takes rows out of the order of their keys, and forgets their failures.</summary>
+    Task PostponeAsync(IReadOnlyCollection<(PendingMessage Row, DateTimeOffset DueAt)> messages, CancellationToken token);
+
     /// <summary>Throws unless the relay's tables can be read. The backlog doesn't change how long this takes.</summary>
     Task CheckTablesAsync(CancellationToken token);
 
@@ -50,4 +59,5 @@ internal interface IOutboxStore
     Task<bool> DiscardAsync(long id, CancellationToken token);
 }
 
-internal sealed record FirstRow(long Id, bool IsReady);
+/// <param name="DueAtMs">Null: the row isn't postponed.</param>
+internal sealed record FirstRow(long Id, bool IsReady, long? DueAtMs);

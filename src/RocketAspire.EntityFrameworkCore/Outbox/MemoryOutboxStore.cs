@@ -30,13 +30,17 @@ internal sealed class MemoryOutboxStore(TimeProvider time) : IOutboxStore
     }
 
     public Task<FirstRow?> PeekAsync(CancellationToken token) => ReadAsync(static all =>
-        all.OrderBy(static one => one.IsHeld).Select(static one => new FirstRow(one.Message.Id, !one.IsHeld)).FirstOrDefault());
+        all.OrderBy(static one => (one.DueAtMs, one.IsHeld))
+            .Select(static one => new FirstRow(one.Message.Id, one.IsReady, one.DueAtMs)).FirstOrDefault());
 
     public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) =>
-        ReadAsync(static all => PageOf(all.Where(static one => !one.IsHeld)));
+        ReadAsync(static all => PageOf(all.Where(static one => one.IsReady)));
 
     public Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token) => ReadAsync(all =>
         PageOf(all.Where(one => one.IsHeld && one.Message.KeyHash >= fromKey).OrderBy(static one => one.Message.KeyHash)));
+
+    public Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token) => ReadAsync(all =>
+        PageOf(all.Where(one => one.DueAtMs <= until.ToUnixTimeMilliseconds()).OrderBy(static one => one.DueAtMs).Take(limit)));
 
     public Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token) =>
         ReadAsync(all => all.Where(static one => one.IsHeld).Select(static one => one.Message.KeyHash).Intersect(keys).ToHashSet());
@@ -55,15 +59,25 @@ internal sealed class MemoryOutboxStore(TimeProvider time) : IOutboxStore
         {
             var retryAtMs = (WaitClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds();
             one.Message = one.Message with { Attempts = one.Message.Attempts + 1, RetryAtMs = retryAtMs };
-            (one.IsHeld, one.Error, one.IsRefused) = (true, error, isRefused);
+            (one.IsHeld, one.Error, one.IsRefused, one.DueAtMs) = (true, error, isRefused, null);
         });
+
+    public Task PostponeAsync(IReadOnlyCollection<(PendingMessage Row, DateTimeOffset DueAt)> messages, CancellationToken token)
+    {
+        var dueAtMs = messages.ToDictionary(static one => one.Row.Id, static one => one.DueAt.ToUnixTimeMilliseconds());
+        return ChangeAsync(one => dueAtMs.ContainsKey(one.Message.Id), one =>
+        {
+            one.Message = one.Message with { Attempts = 0, RetryAtMs = 0 };
+            (one.IsHeld, one.Error, one.IsRefused, one.DueAtMs) = (false, null, false, dueAtMs[one.Message.Id]);
+        });
+    }
 
     public Task CheckTablesAsync(CancellationToken token) => Task.CompletedTask;
 
     public Task<RocketMQOutboxStatus> GetStatusAsync(CancellationToken token) => ReadAsync(all =>
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var age = TimeSpan.FromMilliseconds(all.Select(one => nowMs - one.CreatedAtMs).Append(0).Max());
+        var age = TimeSpan.FromMilliseconds(all.Select(one => nowMs - (one.DueAtMs ?? one.CreatedAtMs)).Append(0).Max());
         var (failed, refused) = (all.Count(static one => one.Error is not null), all.Count(static one => one.IsRefused));
         return new RocketMQOutboxStatus(all.Count, failed, refused, age);
     });
@@ -111,6 +125,11 @@ internal sealed class MemoryOutboxStore(TimeProvider time) : IOutboxStore
         public long CreatedAtMs => createdAtMs;
 
         public bool IsHeld { get; set; }
+
+        /// <summary>Null: it isn't postponed.</summary>
+        public long? DueAtMs { get; set; }
+
+        public bool IsReady => !IsHeld && DueAtMs is null;
 
         public string? Error { get; set; }
 

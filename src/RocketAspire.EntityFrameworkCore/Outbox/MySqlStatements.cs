@@ -36,9 +36,8 @@ internal static class MySqlStatements
         return RunAsync(db, names, update, [.. values.Select(static one => one.Value)], messages, token);
     }
 
-    private static string Places(int first, int count) => string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{{{i}}}"));
-
-    private static Task<int> RunAsync(
+    /// <summary>Ends a statement with the condition for these rows, and runs it. Each database understands this condition.</summary>
+    public static Task<int> RunAsync(
         DbContext db, SqlNames names, string start, object[] values, IReadOnlyCollection<PendingMessage> messages, CancellationToken token)
     {
         var ids = string.Join(", ", messages.Select(static one => one.Id));
@@ -46,4 +45,6 @@ internal static class MySqlStatements
             + $"AND {names.Column(nameof(OutboxRow.MessageId))} IN ({Places(values.Length, messages.Count)})";
         return db.Database.ExecuteSqlRawAsync(sql, [.. values, .. messages.Select(static one => one.MessageId)], token);
     }
+
+    private static string Places(int first, int count) => string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{{{i}}}"));
 }

@@ -23,17 +23,19 @@ internal static partial class OutboxCodec
     private const long HashMask = long.MaxValue >> 1;
 
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
-    public static OutboxRow Write(RocketMQMessage message, string id, string connection, TimeProvider clock)
+    public static OutboxRow Write(
+        RocketMQMessage published, string id, string connection, TimeProvider clock, RocketMQMessage? intercepted = null)
     {
+        var message = intercepted ?? published;
         if (!message.WaitUntilStored)
         {
             throw new ArgumentException(
-                "the outbox deletes a message only when a broker has stored it: leave WaitUntilStored true", nameof(message));
+                "the outbox deletes a message only when a broker has stored it: leave WaitUntilStored true", nameof(published));
         }
 
         var now = clock.GetUtcNow();
         if (message.DeliverAfter > DateTimeOffset.MaxValue - now)
-            throw new ArgumentException($"no broker can delay a message by {message.DeliverAfter}: shorten DeliverAfter", nameof(message));
+            throw new ArgumentException($"a delay of {message.DeliverAfter} ends after the year 9999: shorten it", nameof(published));
         var wire = MessageRules.PropertiesOf(message, id);
         var count = wire.Count;
         TelemetryObserver.Inject(Activity.Current, wire);
@@ -42,9 +44,9 @@ internal static partial class OutboxCodec
         var properties = message.Properties.Concat(wire.Skip(count)).ToDictionary(StringComparer.Ordinal);
         var isOwnDate = message.DeliverAfter is not null && !BrokerClocks.AgreeWith(clock, now);
         var headers = HeadersOf(message, properties, message.DeliverAt ?? now + message.DeliverAfter, isOwnDate);
-        var own = wire.Count == count && message.DeliverAfter is null
+        var own = wire.Count == count && message.DeliverAfter is null && ReferenceEquals(message, published)
             ? headers
-            : HeadersOf(message, message.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt);
+            : HeadersOf(published, published.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt);
         return new OutboxRow
         {
             Connection = connection,
@@ -70,7 +72,7 @@ internal static partial class OutboxCodec
             Tag = read.Tag,
             Keys = read.Keys ?? [],
             Flag = read.Flag,
-            Properties = read.Properties ?? [],
+            Properties = read is { Properties: { } all, Fixed: { } names } ? new FixedProperties(all, names) : read.Properties ?? [],
             ShardingKey = read.ShardingKey,
             LiteTopic = read.LiteTopic,
             DelayLevel = read.DelayLevel,
@@ -104,7 +106,8 @@ internal static partial class OutboxCodec
         JsonSerializer.Serialize(
             new Headers(
                 message.Tag, message.Keys.Count == 0 ? null : message.Keys, message.Flag, properties.Count == 0 ? null : properties,
-                message.ShardingKey, message.LiteTopic, message.DelayLevel, deliverAt, message.Priority, isOwnDate),
+                message.ShardingKey, message.LiteTopic, message.DelayLevel, deliverAt, message.Priority, isOwnDate,
+                (message.Properties as FixedProperties)?.Names),
             Json.Default.Headers);
 
     /// <summary>Two keys with the same hash only wait for each other. A lite topic is ordered like a sharding key.</summary>
@@ -115,9 +118,10 @@ internal static partial class OutboxCodec
     }
 
     /// <param name="IsOwnDate">DeliverAt ends a delay on a clock that brokers don't share, so they get the rest of the delay.</param>
+    /// <param name="Fixed">The properties that interceptors have set at Publish.</param>
     private sealed record Headers(
         string? Tag, IReadOnlyList<string>? Keys, int Flag, Dictionary<string, string>? Properties, string? ShardingKey, string? LiteTopic,
-        int? DelayLevel, DateTimeOffset? DeliverAt, int? Priority, bool IsOwnDate);
+        int? DelayLevel, DateTimeOffset? DeliverAt, int? Priority, bool IsOwnDate, IReadOnlyCollection<string>? Fixed);
 
     [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonSerializable(typeof(Headers))]

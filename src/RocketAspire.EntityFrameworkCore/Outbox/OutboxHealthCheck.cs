@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -14,13 +15,33 @@ internal sealed class OutboxHealthCheck(OutboxTarget target) : IHealthCheck
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        using var timeout = new CancellationTokenSource(CountTimeout, target.Time);
-        using var counting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var isReadable = false;
         try
         {
-            await target.Store.CheckTablesAsync(cancellationToken).ConfigureAwait(false);
-            isReadable = true;
+            var isBlocked = target.UsesTables
+                && await target.Contexts.RunAsync(db => SqlServerLocks.BlockReadersAsync(db, cancellationToken)).ConfigureAwait(false);
+            if (!isBlocked)
+            {
+                await target.Store.CheckTablesAsync(cancellationToken).ConfigureAwait(false);
+                return await CountAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            var backlog = await CountAsync(cancellationToken).ConfigureAwait(false);
+            return HealthCheckResult.Degraded(
+                $"each open transaction that has published blocks the relay: {SqlServerLocks.Remedy}; {backlog.Description}",
+                backlog.Exception, backlog.Data);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new(context.Registration.FailureStatus, $"{target} can't be read: {e.Message}", e);
+        }
+    }
+
+    private async Task<HealthCheckResult> CountAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(CountTimeout, target.Time);
+        using var counting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
             var status = await target.Store.GetStatusAsync(counting.Token).ConfigureAwait(false);
             var data = new Dictionary<string, object>
             {
@@ -43,9 +64,7 @@ internal sealed class OutboxHealthCheck(OutboxTarget target) : IHealthCheck
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             var reason = timeout.IsCancellationRequested ? "its backlog is too large, or the database is too slow" : e.Message;
-            return isReadable
-                ? HealthCheckResult.Degraded($"{target} can't be counted: {reason}", e)
-                : new(context.Registration.FailureStatus, $"{target} can't be read: {e.Message}", e);
+            return HealthCheckResult.Degraded($"{target} can't be counted: {reason}", e);
         }
     }
 }

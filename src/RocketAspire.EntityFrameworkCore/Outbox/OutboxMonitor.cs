@@ -42,15 +42,12 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
             Gauge(meter, "oldest.age", "s", "Age of the oldest pending message.", static status => status.OldestAge.TotalSeconds),
         ];
         var interval = target.Settings.PollInterval * PollsPerReading;
-        var isDatabaseChecked = !target.UsesTables;
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
                 var isRead = gauges.Any(static gauge => gauge.Enabled);
                 _status = isRead ? await target.Store.GetStatusAsync(stoppingToken).ConfigureAwait(false) : null;
-                if (!isDatabaseChecked) await target.Contexts.RunAsync(db => WarnOfLocksAsync(db, stoppingToken)).ConfigureAwait(false);
-                isDatabaseChecked = true;
                 await WarnOfForgottenRowsAsync(stoppingToken).ConfigureAwait(false);
             }
             catch (Exception)
@@ -68,16 +65,7 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
         foreach (var warning in ModelCheck.Outbox(db)) Log.ModelMayFail(target.Logger, warning);
         RunningOutboxes.Add(target, db);
         target.ChooseStore(db);
-    }
-
-    /// <summary>Without snapshots, a reader on SQL Server waits for each uncommitted row.</summary>
-    private async Task WarnOfLocksAsync(DbContext db, CancellationToken token)
-    {
-        if (!Providers.IsSqlServer(db)) return;
-        var usesSnapshots = await db.Database
-            .SqlQuery<bool>($"SELECT is_read_committed_snapshot_on AS [Value] FROM sys.databases WHERE name = DB_NAME()")
-            .SingleAsync(token).ConfigureAwait(false);
-        if (!usesSnapshots) Log.ReadsBlock(target.Logger, target);
+        if (target.UsesTables) target.Database.NoteRelay(db);
     }
 
     private async Task WarnOfForgottenRowsAsync(CancellationToken token)
@@ -92,7 +80,9 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
     {
         // An adoption moves rows from the first query to the second.
         var hasUnassigned = await new UnassignedRows(target).ExistAsync(token).ConfigureAwait(false);
-        if (!hasUnassigned && await target.Store.PeekAsync(token).ConfigureAwait(false) is null) return null;
+        var next = await target.Store.PeekAsync(token).ConfigureAwait(false);
+        var isIdle = next is null || next.DueAtMs > target.Dates.GetUtcNow().ToUnixTimeMilliseconds();
+        if (!hasUnassigned && isIdle) return null;
         return await target.Store.GetFailuresAsync(1, token).ConfigureAwait(false) is [var first]
             ? $"{target} can't send to {first.Topic}: {first.Error}"
             : $"{target} has unsent messages";

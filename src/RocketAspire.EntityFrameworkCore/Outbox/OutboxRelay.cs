@@ -7,8 +7,8 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// Sends the rows of one outbox. It holds the lease only while there is work, so at a low load the instance that commits also sends.
 /// </summary>
 /// <remarks>
-/// An idle relay writes nothing, and its crash delays no message. To bound its memory, a round reads at most 500 ready and 500 held rows,
-/// with the contents of those up to 16 KiB. It reads larger ones when it sends them, four at a time.
+/// An idle relay only reads, and its crash delays no message. To bound its memory, a round reads at most 500 ready, 500 held and 500
+/// postponed rows, with the contents of those up to 16 KiB. It reads larger ones when it sends them, four at a time.
 /// </remarks>
 internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHostedLifecycleService
 {
@@ -21,6 +21,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     private readonly RelayLease _lease = new(target);
     private readonly UnassignedRows _unassigned = new(target);
     private readonly KnownQueues _queues = new(target);
+    private readonly PostponedRows _postponed = new(target);
     private readonly HeldSweep _sweep = new(target.Settings.PollInterval, target.Time);
     private readonly TopicPauses _pauses = new(target.Settings.MaxRetryDelay, target.Time);
     private readonly CancellationTokenSource _sends = new();
@@ -92,6 +93,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     /// <summary>The call after a release looks at the table again, and so finds the rows of instances that didn't get the lease.</summary>
     private async Task WorkOrWaitAsync(CancellationToken stopping)
     {
+        if (target.UsesTables) await target.Database.MarkOnceAsync(stopping).ConfigureAwait(false);
         await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
         if (await FindWorkAsync(stopping).ConfigureAwait(false))
         {
@@ -115,6 +117,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         var isSignalled = target.Signal.Take();
         if (isSignalled) return true;
         var first = await target.Store.PeekAsync(stopping).ConfigureAwait(false);
+        if (first is { DueAtMs: { } dueAtMs }) return _postponed.HasWork(dueAtMs);
         return first is not null && (first.IsReady || _sweep.IsDue);
     }
 
@@ -140,7 +143,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         }
     }
 
-    /// <summary>Sends a page of ready rows and, during a sweep, a page of held rows.</summary>
+    /// <summary>Sends a page of ready rows and, when it is their turn, a page each of held and of postponed rows.</summary>
     private async Task<Round> RunRoundAsync(CancellationToken stopping)
     {
         var (store, token) = (target.Store, _statements.Token);
@@ -159,7 +162,8 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         var isBlocked = ready.ToLookup(row => heldKeys.Contains(row.KeyHash) || paused.Contains(row.Topic));
         if (isBlocked.Contains(true)) await store.HoldAsync([.. isBlocked[true]], token).ConfigureAwait(false);
         var held = _sweep.IsDue ? await store.ReadHeldAsync(_sweep.NextKey, token).ConfigureAwait(false) : null;
-        var retried = (held ?? []).Where(row => !paused.Contains(row.Topic));
+        var postponed = await _postponed.ReadAsync(token).ConfigureAwait(false);
+        var retried = (held ?? []).Concat(postponed).Where(row => !paused.Contains(row.Topic));
         await _queues.RestoreAsync(ready.Concat(retried), token).ConfigureAwait(false);
         // Slow reads may have used up the lease.
         var hasLease = await _lease.KeepAsync(token).ConfigureAwait(false);
@@ -179,8 +183,9 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
 
         _pauses.Passed(sender.Sent, sender.Failed);
         if (held is not null) _sweep.Passed(held, sender.Sent.Intersect(held).Any());
+        _postponed.Passed(postponed, sender.Sent);
         if (sender.IsClusterDown) return Round.ClusterDown;
-        return ready.Count == IOutboxStore.PageRows || _sweep.IsDue ? Round.More : Round.Done;
+        return ready.Count == IOutboxStore.PageRows || _sweep.IsDue || _postponed.HasMore ? Round.More : Round.Done;
     }
 
     /// <summary>Always waits for the end of the sends, so that no two rounds of this relay overlap.</summary>

@@ -23,6 +23,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
     private readonly SemaphoreSlim _largeSends = new(MaxLargeSends);
     private readonly ConcurrentQueue<PendingMessage> _sent = new();
     private readonly ConcurrentQueue<Failure> _failed = new();
+    private readonly ConcurrentDictionary<long, (PendingMessage Row, DateTimeOffset DueAt)> _postponed = new();
 
     /// <summary>The rows that a broker has acknowledged.</summary>
     public IReadOnlyCollection<PendingMessage> Sent => _sent;
@@ -40,6 +41,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
     public async Task RecordAsync(CancellationToken token)
     {
         if (!_sent.IsEmpty) await target.Store.DeleteAsync(_sent, token).ConfigureAwait(false);
+        if (!_postponed.IsEmpty) await target.Store.PostponeAsync([.. _postponed.Values], token).ConfigureAwait(false);
         // The texts of an outage differ only in their details, and one statement for each row would be slow.
         foreach (var same in _failed.GroupBy(static one => (one.Row.Topic, one.Row.Attempts, one.IsRefused ? one.Error : null)))
         {
@@ -71,7 +73,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
             var row = rows[next++];
             if (!IsDue(row)) return;
             if (!await (row.Body is null ? SendLargeAsync(row, token) : SendOneAsync(row, token)).ConfigureAwait(false)) return;
-            _sent.Enqueue(row);
+            if (!_postponed.ContainsKey(row.Id)) _sent.Enqueue(row);
         }
     }
 
@@ -129,6 +131,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
         }
     }
 
+    /// <summary>True: the next row of its key may follow.</summary>
     private async Task<bool> SendOneAsync(PendingMessage row, CancellationToken token)
     {
         if (!maySend()) return false;
@@ -137,8 +140,8 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
         {
             var message = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!, target.Dates);
             using var span = ContinueTrace(message);
-            var result = await target.Producer.SendAsync(message, token).ConfigureAwait(false);
-            if (result.IsAcknowledged) return true;
+            var result = await SendOrPostponeAsync(row, message, token).ConfigureAwait(false);
+            if (result is not { IsAcknowledged: false }) return true;
             Fail($"the broker stored the message less safely than it is configured to: {result.Status} {result.Remark}", false, true);
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested)
@@ -158,6 +161,23 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
 
         void Fail(string error, bool isRefused, bool isOutage) =>
             _failed.Enqueue(new(row with { Headers = null, Body = null }, error, isRefused, isOutage, target.Time.GetElapsedTime(began)));
+    }
+
+    /// <summary>Null: the broker doesn't take the message's delay yet.</summary>
+    private async Task<SendResult?> SendOrPostponeAsync(PendingMessage row, RocketMQMessage message, CancellationToken token)
+    {
+        try
+        {
+            return await target.Producer.SendAsync(message, token).ConfigureAwait(false);
+        }
+        catch (RocketMQException e) when (message is not { DeliverAt: null, DeliverAfter: null } && PostponedRows.RefusesDelay(e))
+        {
+            var dueAt = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!).DeliverAt!.Value;
+            if (dueAt <= target.Dates.GetUtcNow())
+                return await target.Producer.SendAsync(message with { DeliverAt = null, DeliverAfter = null }, token).ConfigureAwait(false);
+            _postponed[row.Id] = (row with { Headers = null, Body = null }, dueAt);
+            return null;
+        }
     }
 
     /// <summary>Makes the span of each attempt a part of the publisher's trace.</summary>

@@ -26,10 +26,13 @@ internal sealed class OutboxTarget
         (_services, Contexts, Connection, Key, Settings) = (services, contexts, connection, key, settings);
         Dates = services.GetService<TimeProvider>() ?? TimeProvider.System;
         Time = WaitClock.Of(Dates);
+        Database = new(contexts, Time);
         _table = new TableOutboxStore(contexts, connection, Dates);
     }
 
     public ContextSource Contexts { get; }
+
+    public RelayDatabase Database { get; }
 
     public string Connection { get; }
 
@@ -74,10 +77,11 @@ internal sealed class OutboxTarget
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutboxRow RowOf(RocketMQMessage message)
     {
-        MessageRules.CheckForProducer(message, Client?.MaxMessageBytes ?? int.MaxValue);
+        var intercepted = Client?.BeforeStoring(message) ?? message;
+        MessageRules.CheckForProducer(intercepted, Client?.MaxMessageBytes ?? int.MaxValue);
         // The row gets a copy of the body, which the relay's producer doesn't recognize.
         Warnings.Report(message.Body);
-        return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Dates);
+        return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Dates, intercepted);
     }
 
     /// <summary>Only the first context decides.</summary>

@@ -25,14 +25,24 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
     private const int MaxInlineBytes = 16 * 1024;
     private const int HeldKeysPerQuery = 100;
 
+    // The HeldKey of a postponed row is this plus its time of delivery, so the index gives these rows last, and in that order.
+    private const long Postponed = 1L << 62;
+
     public Task<FirstRow?> PeekAsync(CancellationToken token) => RunAsync(rows => rows
         .OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id)
-        .Select(static row => new FirstRow(row.Id, row.HeldKey == 0)).FirstOrDefaultAsync(token));
+        .Select(static row => new FirstRow(row.Id, row.HeldKey == 0, row.HeldKey >= Postponed ? row.HeldKey - Postponed : null))
+        .FirstOrDefaultAsync(token));
 
     public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) => ReadAsync(static row => row.HeldKey <= 0, token);
 
     public Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token) =>
-        ReadAsync(row => row.HeldKey >= fromKey, token);
+        ReadAsync(row => row.HeldKey >= fromKey && row.HeldKey < Postponed, token);
+
+    public Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token)
+    {
+        var lastKey = Postponed + until.ToUnixTimeMilliseconds();
+        return ReadAsync(row => row.HeldKey >= Postponed && row.HeldKey <= lastKey, token, limit);
+    }
 
     /// <summary>This skips through the index, so the number of rows doesn't matter.</summary>
     public async Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token)
@@ -81,6 +91,20 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
         });
     }
 
+    /// <summary>Each row has its own time, and EF would need a statement for each.</summary>
+    public Task PostponeAsync(IReadOnlyCollection<(PendingMessage Row, DateTimeOffset DueAt)> messages, CancellationToken token) =>
+        contexts.RunAsync(db =>
+        {
+            var names = new SqlNames(db, typeof(OutboxRow));
+            var keys = messages.Select(static one => $"WHEN {one.Row.Id} THEN {Postponed + one.DueAt.ToUnixTimeMilliseconds()}");
+            var update = $"UPDATE {names.Table} {(MySqlStatements.AreNeeded(db) ? "FORCE INDEX (PRIMARY) " : "")}"
+                + $"SET {names.Column(nameof(OutboxRow.HeldKey))} = "
+                + $"CASE {names.Column(nameof(OutboxRow.Id))} {string.Join(' ', keys)} END, "
+                + $"{names.Column(nameof(OutboxRow.Attempts))} = 0, {names.Column(nameof(OutboxRow.RetryAtMs))} = 0, "
+                + $"{names.Column(nameof(OutboxRow.Error))} = NULL, {names.Column(nameof(OutboxRow.IsRefused))} = {{0}}";
+            return MySqlStatements.RunAsync(db, names, update, [false], [.. messages.Select(static one => one.Row)], token);
+        });
+
     public async Task CheckTablesAsync(CancellationToken token)
     {
         await PeekAsync(token).ConfigureAwait(false);
@@ -94,7 +118,7 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
             Pending = all.LongCount(),
             Failed = all.LongCount(static row => row.Attempts > 0),
             Refused = all.LongCount(static row => row.IsRefused),
-            OldestMs = all.Min(static row => row.CreatedAtMs),
+            OldestMs = all.Min(static row => row.HeldKey >= Postponed ? row.HeldKey - Postponed : row.CreatedAtMs),
         }).SingleOrDefaultAsync(token)).ConfigureAwait(false);
         if (sums is null) return new(0, 0, 0, TimeSpan.Zero);
         var ageMs = Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - sums.OldestMs);
@@ -128,8 +152,9 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
     private Task<int> ChangeFailedAsync(long id, Func<IQueryable<OutboxRow>, Task<int>> change, CancellationToken token) =>
         RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0).ChangeAsync(change, token));
 
-    private Task<List<PendingMessage>> ReadAsync(Expression<Func<OutboxRow, bool>> range, CancellationToken token) => RunAsync(rows => rows
-        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(IOutboxStore.PageRows)
+    private Task<List<PendingMessage>> ReadAsync(
+        Expression<Func<OutboxRow, bool>> range, CancellationToken token, int limit = IOutboxStore.PageRows) => RunAsync(rows => rows
+        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(limit)
         .Select(static row => new PendingMessage(row.Id, row.KeyHash, row.MessageId, row.Topic, row.Attempts, row.RetryAtMs)
         {
             Headers = row.SizeBytes <= MaxInlineBytes ? row.Headers : null,

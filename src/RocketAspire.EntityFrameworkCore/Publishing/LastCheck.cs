@@ -19,9 +19,12 @@ internal sealed class LastCheck : SaveChangesInterceptor, IDbTransactionIntercep
         return result;
     }
 
-    public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
-        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
-        new(SavingChanges(eventData, result));
+    public override async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        if (eventData.Context is { } db) await WatchedContext.Of(db).SavingAsync(isAsync: true, cancellationToken).ConfigureAwait(false);
+        return result;
+    }
 
     public override void SaveChangesFailed(DbContextErrorEventData eventData)
     {

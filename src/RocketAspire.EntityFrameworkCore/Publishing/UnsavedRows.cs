@@ -35,6 +35,8 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
 
     public bool IsEmpty => _unsaved.Count == 0;
 
+    public IEnumerable<OutboxTarget> Targets => Unsaved.Select(static row => row.Target).OfType<OutboxTarget>().Distinct();
+
     private IEnumerable<PublishedRow> Unsaved => _unsaved.Where(static row => row.Doubt != Doubt.Withdrawn);
 
     /// <summary>Adds a message to the context. It replaces an equal one of a failed attempt.</summary>

@@ -81,7 +81,9 @@ internal sealed class WatchedContext(DbContext db)
         return _transaction;
     }
 
-    public void Saving()
+    /// <param name="isAsync">False: the result is complete.</param>
+    /// <exception cref="InvalidOperationException">The save would part a message from its data, or hide it from the relay.</exception>
+    public async Task SavingAsync(bool isAsync, CancellationToken token)
     {
         var transaction = Current();
         RefuseLostTransaction();
@@ -89,8 +91,12 @@ internal sealed class WatchedContext(DbContext db)
         var mayRetryLostSave = transaction is not null && _rows is { HasLostSave: true } && _stale.ExistIn(transaction);
         if (mayRetryLostSave) throw StaleEntities.Refusal(db, "this transaction");
         _rows?.Saving(transaction);
+        foreach (var target in _rows?.Targets.Where(static one => one is { UsesTables: true, Settings.DisableRelay: false }) ?? [])
+            await target.Database.DemandAsync(db, isAsync, token).ConfigureAwait(false);
         _savepointsBeforeSave = transaction?.Savepoints.Count;
     }
+
+    public void Saving() => SavingAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
 
     public void Saved(int entities)
     {

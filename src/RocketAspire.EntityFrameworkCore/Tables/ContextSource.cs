@@ -45,10 +45,11 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
         return true;
     });
 
-    public Task<T> RunAsync<T>(Func<DbContext, Task<T>> work) => InScopeAsync(db =>
+    public Task<T> RunAsync<T>(Func<DbContext, Task<T>> work) => InScopeAsync(async db =>
     {
         SqliteFile.Demand(db);
-        return work(db);
+        await SqlServerLocks.ResetIsolationAsync(db).ConfigureAwait(false);
+        return await work(db).ConfigureAwait(false);
     });
 
     private async Task<T> InScopeAsync<T>(Func<DbContext, Task<T>> work)

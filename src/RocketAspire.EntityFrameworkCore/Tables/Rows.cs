@@ -40,7 +40,7 @@ public class OutboxRow : RocketMQRow
 
     /// <summary>
     /// 0, or <see cref="KeyHash"/> once this row or an earlier one of its key has failed, or the relay has paused its topic. It never
-    /// becomes 0 again.
+    /// becomes 0 again. While brokers refuse the row's delay, it is 2^62, which exceeds each hash, plus the time of delivery.
     /// </summary>
     public virtual long HeldKey { get; set; }
 
@@ -72,7 +72,7 @@ public class OutboxRow : RocketMQRow
     internal string? Fingerprint { get; init; }
 }
 
-/// <summary>Names the relay that sends the messages of a connection. Other rows record the queues of a topic.</summary>
+/// <summary>Names the relay that sends the messages of a connection. Other rows record queues and the start of a relay.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class OutboxLeaseRow : RocketMQRow
 {

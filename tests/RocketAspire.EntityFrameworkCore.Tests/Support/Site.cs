@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -88,7 +89,7 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
         Assert.Equal(ids, await StoredAsync());
     }
 
-    public async ValueTask DisposeAsync()
+    public async Task StopAsync()
     {
         foreach (var host in _hosts)
         {
@@ -96,6 +97,12 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
             await ((IAsyncDisposable)host).DisposeAsync();
         }
 
+        _hosts.Clear();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
         await rocketmq.DisposeAsync();
     }
 }
@@ -152,6 +159,14 @@ internal static class Instances
         var sql = $"INSERT INTO {new SqlNames(db, typeof(Order)).Table} VALUES ({id})";
         return db.Database.ExecuteSqlRawAsync(sql);
     }
+
+    /// <summary>Returns a message that <see cref="RefuseFlagged"/> stops. Its delay keeps it out of batches.</summary>
+    public static RocketMQMessage Refused(string topic) =>
+        RocketMQMessage.Of(topic, new OrderPlaced(-1)) with { Flag = 1, DelayLevel = 1 };
+
+    public static void RefuseFlagged(HostApplicationBuilder builder) => builder.BeforeSends(static message => message.Flag == 1
+        ? throw new RocketMQResponseException("a broker", RequestCode.SendMessageV2, ResponseCode.MessageIllegal, "flagged")
+        : Task.CompletedTask);
 
     public static void BeforeSends(this HostApplicationBuilder builder, Func<RocketMQMessage, Task> before) =>
         builder.Services.AddSingleton(services => GuardedProducer.Around(services.GetRequiredService<RocketMQProducer>(), before));

@@ -13,11 +13,9 @@ public abstract class SqliteSite : IAsyncLifetime
 
     private protected Site Site { get; private set; } = null!;
 
-    protected virtual RocketMQTestServerOptions Cluster => new();
-
     public async ValueTask InitializeAsync()
     {
-        var server = await RocketMQTestServer.StartAsync(Cluster, Ct);
+        var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         Site = new(server, options => options.UseSqlite($"Data Source={Folder["shop.db"]};Pooling=False"));
         await server.CreateTopicAsync("Orders", cancellationToken: Ct);
         await using var db = Site.Open();
