@@ -21,6 +21,13 @@ public sealed class HandlerTests : SqliteSite
         ["clear"] = static db => Task.Run(db.ChangeTracker.Clear),
         ["violated key"] = static db => FailToSaveAsync(db.Add(new Order(7)).Context),
         ["conflict"] = static db => FailToSaveAsync(db.Remove(new Order(8)).Context),
+        ["rollback"] = static async db =>
+        {
+            await db.SaveChangesAsync();
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            db.Publish(new ParcelPacked(2));
+            await transaction.RollbackAsync();
+        },
         ["nothing"] = static _ => Task.CompletedTask,
         ["message after the save"] = static async db =>
         {
@@ -83,6 +90,7 @@ public sealed class HandlerTests : SqliteSite
     [InlineData("clear", false)]
     [InlineData("violated key", false)]
     [InlineData("conflict", false)]
+    [InlineData("rollback", false)]
     [InlineData("nothing", true)]
     [InlineData("message after the save", true)]
     [InlineData("change after a failure", true)]

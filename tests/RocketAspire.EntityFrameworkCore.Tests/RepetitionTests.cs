@@ -1,5 +1,8 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -70,6 +73,46 @@ public sealed class RepetitionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_repeated_message_may_get_the_row_id_that_it_had_in_a_failed_save()
+    {
+        await _shop.RequestAsync<ShopDb>(static async db =>
+        {
+            // The table of this entity sorts after that of the outbox, so its statement fails after the insert of the message.
+            db.Remove(new OutboxLeaseRow { Connection = "missing" });
+            db.Publish(new OrderPlaced(1));
+            await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync(Ct));
+            await db.Database.ExecuteSqlAsync($"INSERT INTO RocketMQOutboxLease VALUES ('missing', NULL, 0)", Ct);
+            db.Publish(new OrderPlaced(1));
+            await db.SaveChangesAsync(Ct);
+        });
+
+        Assert.Equal([1], await _site.StoredAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_commit_of_the_in_memory_provider_saves_its_message_or_throws(bool hasChanges)
+    {
+        var shop = await _site.StartBareAsync(builder =>
+        {
+            builder.AddRocketMQOutbox<MemoryDb>("rocketmq");
+            builder.Services.AddDbContextPool<MemoryDb>(options => options.UseInMemoryDatabase(_folder["memory"])
+                .ConfigureWarnings(static warnings => warnings.Ignore(InMemoryEventId.TransactionIgnoredWarning)));
+        });
+        await shop.RequestAsync<MemoryDb>(async db =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            if (hasChanges) db.Add(new Order(1));
+            var error = await Record.ExceptionAsync(() => transaction.CommitAsync(Ct));
+
+            Assert.Equal(hasChanges, error is InvalidOperationException);
+            Assert.Equal(hasChanges ? 0 : 1, (await db.GetOutboxMessagesAsync(Ct)).Count);
+        });
+    }
+
+    [Fact]
     public async Task A_pooled_context_forgets_the_failed_transaction_of_its_last_request()
     {
         var order = new Order(1);
@@ -87,5 +130,10 @@ public sealed class RepetitionTests : IAsyncLifetime
 
         await using var reader = _site.Open();
         Assert.Single(await reader.GetOutboxMessagesAsync(Ct));
+    }
+
+    private sealed class MemoryDb(DbContextOptions<MemoryDb> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddRocketMQTables().Entity<Order>();
     }
 }

@@ -30,6 +30,10 @@ internal sealed record Breach(string Cause, string Remedy)
         "call SaveChanges before a commit. After a rollback, and at the start of each attempt, call ChangeTracker.Clear() and make the "
         + "changes again");
 
+    public static readonly Breach RolledBack = new(
+        "was discarded by a rollback, and this save may store the change that it announces",
+        "call ChangeTracker.Clear() after the rollback. If the message is meant for this save, publish it after the rollback");
+
     public static readonly Breach FailedSave = new(
         "belongs to a failed save, and the context's changes or messages differ since",
         "call ChangeTracker.Clear(), and make the changes again. In a transaction, also roll back to a savepoint that precedes Publish");

@@ -3,7 +3,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
@@ -20,21 +19,9 @@ internal sealed class GuardedTransactionFactory(IServiceProvider services, ISqlG
         IRelationalConnection connection, DbTransaction transaction, Guid transactionId,
         IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger, bool transactionOwned)
     {
-        _replaced ??= FindReplaced(connection.Context);
+        _replaced ??=
+            ReplacedServices.Create<IRelationalTransactionFactory>(services, connection.Context.GetService<IDbContextOptions>());
         var inner = _replaced.Create(connection, transaction, transactionId, logger, transactionOwned);
         return transactionOwned ? new GuardedTransaction(inner, connection, logger, sql) : inner;
-    }
-
-    /// <summary>A provider that is configured after the outbox doesn't register its factory, so this asks it again.</summary>
-    private IRelationalTransactionFactory FindReplaced(DbContext db)
-    {
-        var others = new ServiceCollection();
-        foreach (var extension in db.GetService<IDbContextOptions>().Extensions.Where(static one => one is not OutboxExtension))
-            extension.ApplyServices(others);
-        var service = others.Last(static one => one.ServiceType == typeof(IRelationalTransactionFactory));
-        var factory = service.ImplementationInstance
-            ?? service.ImplementationFactory?.Invoke(services)
-            ?? ActivatorUtilities.CreateInstance(services, service.ImplementationType!);
-        return (IRelationalTransactionFactory)factory;
     }
 }

@@ -30,6 +30,7 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
     {
         services.AddScoped<IInterceptors, InterceptorOrder>();
         services.AddSingleton<IRelationalTransactionFactory, GuardedTransactionFactory>();
+        services.AddScoped(InMemoryCommits.Create);
         services.AddScoped<ContextEnd>();
         // A pool resets the services in their order, and one of EF's own clears the change tracker.
         services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(static scope => scope.GetRequiredService<ContextEnd>()));

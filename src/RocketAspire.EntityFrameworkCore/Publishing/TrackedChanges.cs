@@ -17,7 +17,14 @@ internal sealed class TrackedChanges(DbContext db)
 
     public void Add(PublishedRow row) => AddedColumns.Fill(db.Add(row.Row));
 
-    public void Detach(PublishedRow row) => db.Entry(row.Row).State = EntityState.Detached;
+    public void Detach(PublishedRow row)
+    {
+        var entry = db.Entry(row.Row);
+        // EF still lists the row under the id that it got in a failed save, and SQLite gives that id again. A new id ends that listing.
+        var mayHaveHadId = row.Doubt != Doubt.None && entry.State == EntityState.Added && IdOf(row) is null;
+        if (mayHaveHadId) entry.Property<long>(nameof(OutboxRow.Id)).CurrentValue = -1;
+        entry.State = EntityState.Detached;
+    }
 
     /// <summary>Null: the database hasn't given the row an id.</summary>
     public long? IdOf(PublishedRow row) =>

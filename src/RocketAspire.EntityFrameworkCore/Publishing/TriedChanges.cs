@@ -29,6 +29,7 @@ internal static class TriedChanges
     /// <summary>Whether the context has a change that no save has tried to store.</summary>
     public static bool HasOthers(DbContext db)
     {
+        WatchedContext.Find(db)?.ForgetRolledBack();
         if (!db.ChangeTracker.HasChanges()) return false;
         if (!Saves.TryGetValue(db, out var last) || last.Lease != db.ContextId.Lease) return true;
         return last.Left is { } left && !new TrackedChanges(db).Detected().All(left.Contains);

@@ -19,6 +19,9 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
 {
     // A row stays here after the application has cleared the change tracker, until its transaction ends.
     private readonly List<PublishedRow> _unsaved = [];
+
+    // No save stores these rows. They stay in the change tracker only to show whether the application has cleared it.
+    private readonly List<PublishedRow> _rolledBack = [];
     private readonly SavedRows _saved = new(changes);
 
     // The rows of failed work by their content. Null: nothing has asked since the last failure.
@@ -45,6 +48,7 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
     {
         // EF doesn't report a save that fails while it detects changes.
         _isSaving = false;
+        ForgetRolledBack();
         if (transaction is { HasMessages: false }) GuardCommit(transaction);
         if (TakeReplaced(row, transaction) is { } replaced)
         {
@@ -73,6 +77,8 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
     public void Saving(WatchedTransaction? transaction)
     {
         _saved.ReleaseAccepted();
+        if (_rolledBack.Find(changes.IsAdded) is { } discarded && changes.HasOthers()) throw Breach.RolledBack.For(db, discarded);
+        ForgetRolledBack();
         Check(transaction);
         _isSaving = transaction is null;
     }
@@ -150,6 +156,32 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
 
         ForgetGivenUp();
         _replaceable = null;
+    }
+
+    /// <summary>Handles an explicit rollback. Code that goes on may have published its messages for the save that follows.</summary>
+    public void RolledBack(WatchedTransaction transaction)
+    {
+        if (_unsaved.Count > 0 && !changes.HasOthers())
+        {
+            _rolledBack.AddRange(Unsaved.Where(row => row.Transaction == transaction));
+            _unsaved.RemoveAll(_rolledBack.ToHashSet().Contains);
+            _replaceable = null;
+        }
+
+        Undo(transaction, transaction.FirstStep, isRollback: true);
+    }
+
+    public void ForgetRolledBack()
+    {
+        _rolledBack.ForEach(changes.Detach);
+        _rolledBack.Clear();
+    }
+
+    /// <summary>Returns the context if its commit needs a save. EF's in-memory provider has no transaction that could end.</summary>
+    public IEnumerable<DbContext> SavesBeforeCommitInMemory()
+    {
+        if (Unsaved.FirstOrDefault(changes.IsAdded) is not { } first) return [];
+        return AreOnlyChanges() ? [db] : throw Breach.Unsaved.For(db, first);
     }
 
     /// <summary>Called when the context is disposed or returns to its pool.</summary>

@@ -132,6 +132,10 @@ internal sealed class WatchedContext(DbContext db)
     public IEnumerable<DbContext> SavesBeforeCommit() =>
         _rows is not null && Current() is { } open ? _rows.SavesBeforeCommit(open) : [];
 
+    public IEnumerable<DbContext> SavesBeforeCommitInMemory() => _rows?.SavesBeforeCommitInMemory() ?? [];
+
+    public void ForgetRolledBack() => _rows?.ForgetRolledBack();
+
     public void CreatedSavepoint()
     {
         if (Current() is not { } transaction) return;
@@ -164,7 +168,7 @@ internal sealed class WatchedContext(DbContext db)
         if (Enter(id) is not { } transaction) return;
         (_transaction, _endedId) = (null, id);
         if (isCommitted) transaction.Commit();
-        else _rows?.Undo(transaction, transaction.FirstStep, isRollback: true);
+        else _rows?.RolledBack(transaction);
         // In a context without the interceptor, the application's interceptors run after the last check.
         if (_rows?.FindUnsavedIn(id) is { } late) throw Breach.DuringCommit.For(db, late);
     }

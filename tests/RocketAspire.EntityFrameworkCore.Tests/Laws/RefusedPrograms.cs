@@ -10,6 +10,7 @@ internal static class RefusedPrograms
     {
         ["call SaveChanges after Publish and before the commit"] = CommitWithChangesAsync,
         ["call ChangeTracker.Clear() and make"] = SaveAfterRollbackAsync,
+        ["publish it after the rollback"] = SaveFallbackAsync,
         ["call Publish after you begin"] = PublishBeforeTransactionAsync,
         ["to a savepoint that precedes Publish"] = ClearInTransactionAsync,
         ["call SaveChanges before you create a savepoint"] = CrossSavepointAsync,
@@ -37,6 +38,16 @@ internal static class RefusedPrograms
         await transaction.RollbackAsync();
         if (isCured) db.ChangeTracker.Clear();
         Place(db, 1);
+        await db.SaveChangesAsync();
+    }
+
+    private static async Task SaveFallbackAsync(ShopDb db, bool isCured)
+    {
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        db.Publish(new OrderPlaced(1));
+        await transaction.RollbackAsync();
+        if (isCured) db.Publish(new OrderPlaced(1));
+        db.Add(new Order(1));
         await db.SaveChangesAsync();
     }
 
