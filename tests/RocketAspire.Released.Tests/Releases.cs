@@ -12,13 +12,14 @@ internal static class Releases
     public const string Fourth = "d818bd3d";
     public const string Fifth = "1f595c5a";
     public const string Sixth = "87fd3633";
+    public const string Seventh = "6aa9230d";
 
     /// <summary>The full path of a built checkout of a release; only recording needs it.</summary>
     private const string Variable = "RELEASE_CHECKOUT";
 
     private static readonly Lazy<string> CommitOfCheckout = new(FindCommit);
 
-    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth, Fifth, Sixth];
+    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth, Fifth, Sixth, Seventh];
 
     /// <summary>The folder of the release that is recorded.</summary>
     /// <exception cref="InvalidOperationException">There is no checkout of a release.</exception>
@@ -30,7 +31,7 @@ internal static class Releases
     public static string Recorded => CommitOfCheckout.Value;
 
     /// <summary>The folder with one part of a release's baseline.</summary>
-    /// <param name="part">A folder of this project, such as <c>Api</c>.</param>
+    /// <param name="part">A folder of this project, such as <c>Stores</c>.</param>
     /// <param name="release">One of <see cref="All"/>.</param>
     public static string Folder(string part, string release) => Path.Combine(Path.GetDirectoryName(Here())!, part, release);
 

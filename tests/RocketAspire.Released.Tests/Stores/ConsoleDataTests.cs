@@ -133,6 +133,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     [InlineData(Releases.Fourth)]
     [InlineData(Releases.Fifth)]
     [InlineData(Releases.Sixth)]
+    [InlineData(Releases.Seventh)]
     public async Task A_mute_and_a_trusted_certificate_are_kept(string release)
     {
         var options = await ExtractAsync(release);
@@ -146,6 +147,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     [InlineData(Releases.Fourth)]
     [InlineData(Releases.Fifth)]
     [InlineData(Releases.Sixth)]
+    [InlineData(Releases.Seventh)]
     public async Task The_choice_of_one_cluster_on_shared_name_servers_is_kept(string release)
     {
         var options = await ExtractAsync(release);

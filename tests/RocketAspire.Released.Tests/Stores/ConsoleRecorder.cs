@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
-using RocketAspire.Released.Tests.Api;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Released.Tests.Stores;

@@ -15,7 +15,7 @@ public sealed class OutboxDatabaseTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    public static TheoryData<string> ReleasesWithOutbox => [Releases.Fourth, Releases.Fifth, Releases.Sixth];
+    public static TheoryData<string> ReleasesWithOutbox => [Releases.Fourth, Releases.Fifth, Releases.Sixth, Releases.Seventh];
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 

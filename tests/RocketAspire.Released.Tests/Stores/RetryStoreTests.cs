@@ -131,3 +131,14 @@ public sealed class SixthMasterSlaveStoreTests(SixthMasterSlaveStore store) : Re
 
 [Trait("Run", "Long")]
 public sealed class SixthDLedgerStoreTests(SixthDLedgerStore store) : RetryStoreTests(store), IClassFixture<SixthDLedgerStore>;
+
+public sealed class SeventhMasterSlaveStore() : ReleasedStore(Releases.Seventh, "master-slave", "2m-2s-sync", hasLmq: true);
+
+public sealed class SeventhDLedgerStore() : ReleasedStore(Releases.Seventh, "dledger", "dledger");
+
+[Trait("Run", "Long")]
+public sealed class SeventhMasterSlaveStoreTests(SeventhMasterSlaveStore store)
+    : RetryStoreTests(store), IClassFixture<SeventhMasterSlaveStore>;
+
+[Trait("Run", "Long")]
+public sealed class SeventhDLedgerStoreTests(SeventhDLedgerStore store) : RetryStoreTests(store), IClassFixture<SeventhDLedgerStore>;

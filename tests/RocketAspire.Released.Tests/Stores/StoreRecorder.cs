@@ -18,6 +18,8 @@ public sealed class StoreRecorder
     [InlineData(Releases.Fifth, "dledger", "dledger", "broker-a-n2")]
     [InlineData(Releases.Sixth, "master-slave", "2m-2s-sync", "broker-b", true)]
     [InlineData(Releases.Sixth, "dledger", "dledger", "broker-a-n2")]
+    [InlineData(Releases.Seventh, "master-slave", "2m-2s-sync", "broker-b", true)]
+    [InlineData(Releases.Seventh, "dledger", "dledger", "broker-a-n2")]
     [Trait("Run", "Manual")]
     public async Task Record_stores(string release, string name, string topology, string killed, bool hasLmq = false)
     {

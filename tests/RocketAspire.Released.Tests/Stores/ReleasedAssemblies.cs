@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 
-namespace RocketAspire.Released.Tests.Api;
+namespace RocketAspire.Released.Tests.Stores;
 
 /// <summary>Loads the release's own assemblies beside today's of the same names.</summary>
 internal sealed class ReleasedAssemblies : AssemblyLoadContext
