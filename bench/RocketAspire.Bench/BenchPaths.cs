@@ -63,6 +63,7 @@ internal sealed class BenchPaths : IAsyncDisposable
                 NameServers = string.Join(';', options.NameServers),
                 SendTimeout = options.Timeout,
                 MaxRetries = 0,
+                ThrowIfUnacknowledged = false,
                 MaxInFlight = Math.Max(1, options.Lanes),
                 CompressFromBytes = int.MaxValue,
             },

@@ -1,6 +1,6 @@
 namespace RocketAspire.Samples.CommonBugs;
 
-/// <summary>The API accepts an order as soon as its send returns, although the broker may not have acknowledged the message.</summary>
+/// <summary>The API turns off the exception of an unacknowledged send, and accepts each order whose send returns.</summary>
 public sealed class AcknowledgementIgnored : CommonBug
 {
     protected override async Task TestAsync(RocketMQChaosRun run, bool isCured)

@@ -22,7 +22,6 @@ public sealed class CheckerFromMemory : CommonBug
             {
                 TransactionChecker = isCured ? orders.AskDatabaseAsync : orders.AskMemoryAsync,
                 TransactionTopics = ["Orders"],
-                ThrowIfUnacknowledged = true,
             });
             return builder.Build();
         });
@@ -42,13 +41,11 @@ public sealed class CheckerFromMemory : CommonBug
 
         public async Task PlaceAsync(IRocketMQProducer producer, Order order, CancellationToken cancellationToken)
         {
-            var result = await producer.SendInTransactionAsync(RocketMQMessage.Of("Orders", order), async (_, token) =>
+            await producer.SendInTransactionAsync(RocketMQMessage.Of("Orders", order), async (_, token) =>
             {
                 _placed[order.Id] = await DecideAsync(order, commits: true, token);
                 return _placed[order.Id] ? TransactionState.Commit : TransactionState.Rollback;
             }, cancellationToken);
-            // After a failed commit, the caller must place the order again.
-            if (result.LocalError is { } error) throw new InvalidOperationException($"Order {order.Id} isn't placed.", error);
         }
 
         public ValueTask<TransactionState> AskMemoryAsync(RocketMQReceivedMessage message, CancellationToken _) =>

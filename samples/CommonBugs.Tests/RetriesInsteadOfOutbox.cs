@@ -36,7 +36,8 @@ public sealed class RetriesInsteadOfOutbox : CommonBug
         {
             try
             {
-                if ((await producer.SendAsync("Orders", order)).IsAcknowledged) return;
+                await producer.SendAsync("Orders", order);
+                return;
             }
             catch (RocketMQException)
             {

@@ -68,8 +68,8 @@ public sealed class SendWithoutOutbox : CommonBug
         {
             try
             {
-                if ((await producer.SendAsync(message, cancellationToken)).IsAcknowledged)
-                    await db.RunAsync(() => db.Outbox.Remove(message), cancellationToken);
+                await producer.SendAsync(message, cancellationToken);
+                await db.RunAsync(() => db.Outbox.Remove(message), cancellationToken);
             }
             catch (RocketMQException)
             {

@@ -6,7 +6,7 @@ var nameServers = args is [var given, ..] ? given : "127.0.0.1:9876";
 try
 {
     await using var producer = await RocketMQProducer.StartAsync(
-        new() { NameServers = nameServers, Group = "hello-sender", ThrowIfUnacknowledged = true });
+        new() { NameServers = nameServers, Group = "hello-sender" });
     var sent = await producer.SendAsync(new RocketMQMessage("Hello", "Hello, RocketMQ"u8.ToArray()));
     Console.WriteLine($"sent {sent.MessageId} to {sent.Queue.BrokerName}");
 

@@ -20,20 +20,11 @@ internal sealed class CheckedPublisher(ICapPublisher inner, RocketMQCapOptions o
         set => inner.Transaction = value;
     }
 
-    /// <summary>Wraps CAP's publisher. A publisher that the application has registered stays as it is.</summary>
-    public static void Register(IServiceCollection services)
-    {
-        var registered = services.LastOrDefault(static one => one.ServiceType == typeof(ICapPublisher) && !one.IsKeyedService);
-        if (registered?.ImplementationType is not { } type || type.Assembly != typeof(ICapPublisher).Assembly) return;
-        services.Add(new ServiceDescriptor(type, type, registered.Lifetime));
-        services[services.IndexOf(registered)] = new ServiceDescriptor(
-            typeof(ICapPublisher),
-            provider => new CheckedPublisher(
-                (ICapPublisher)provider.GetRequiredService(type),
-                provider.GetRequiredService<IOptions<RocketMQCapOptions>>().Value,
-                provider.GetRequiredService<IOptions<CapOptions>>().Value),
-            registered.Lifetime);
-    }
+    public static void Register(IServiceCollection services) => CapServices.Wrap<ICapPublisher>(services, static (inner, provider) =>
+        new CheckedPublisher(
+            inner,
+            provider.GetRequiredService<IOptions<RocketMQCapOptions>>().Value,
+            provider.GetRequiredService<IOptions<CapOptions>>().Value));
 
     public Task PublishAsync<T>(string name, T? contentObj, string? callbackName = null, CancellationToken cancellationToken = default) =>
         inner.PublishAsync(Checked(name, callbackName), contentObj, callbackName, cancellationToken);

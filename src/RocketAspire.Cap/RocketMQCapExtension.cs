@@ -41,6 +41,7 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         HostedServices.AddOnce<TransportService>(services);
         if (BuildStep.IsRunning) KeepOnlyPublishing(services);
         CheckedPublisher.Register(services);
+        CapServices.Wrap<ISubscribeInvoker>(services, static (inner, _) => new CancelledSubscribers(inner));
         TransportHealthCheck.Register(services);
     }
 

@@ -23,10 +23,14 @@ internal static class ConnectionKeys
     public const string SecretKey = "SecretKey";
     public const string UseTls = "UseTls";
     public const string TlsTrustCertPath = "TlsTrustCertPath";
+    public const string TlsCheckName = "TlsCheckName";
     public const string TlsTrustAny = "TlsTrustAny";
 
     private static readonly string[] All =
-        [NameServers, Topic, Group, Subscriptions, Ordered, Pop, MaxRetries, AccessKey, SecretKey, UseTls, TlsTrustCertPath, TlsTrustAny];
+    [
+        NameServers, Topic, Group, Subscriptions, Ordered, Pop, MaxRetries, AccessKey, SecretKey,
+        UseTls, TlsTrustCertPath, TlsCheckName, TlsTrustAny,
+    ];
 
     /// <summary>Whether the text begins with a key. No list of addresses does.</summary>
     public static bool AreIn([NotNullWhen(true)] string? text) =>
@@ -68,17 +72,21 @@ internal static class ConnectionKeys
     public static TlsClient? TlsOf(IReadOnlyDictionary<string, string> values) =>
         !IsTrue(values, UseTls) ? null
         : IsTrue(values, TlsTrustAny) ? TlsClient.TrustingAll
-        : TlsClient.Checking(values.GetValueOrDefault(TlsTrustCertPath));
+        : SkipsName(values) ? TlsClient.CheckingRoots(values.GetValueOrDefault(TlsTrustCertPath))
+        : TlsClient.CheckingName(values.GetValueOrDefault(TlsTrustCertPath));
+
+    public static bool SkipsName(IReadOnlyDictionary<string, string> values) =>
+        values.ContainsKey(TlsCheckName) && !IsTrue(values, TlsCheckName);
 
     private static string? TlsProblem(Dictionary<string, string> values)
     {
-        foreach (var key in (string[])[UseTls, TlsTrustAny])
+        foreach (var key in (string[])[UseTls, TlsCheckName, TlsTrustAny])
             if (values.TryGetValue(key, out var value) && !bool.TryParse(value, out _)) return $"{key} allows only true and false";
-        var (trustsAny, hasRoots) = (IsTrue(values, TlsTrustAny), values.ContainsKey(TlsTrustCertPath));
-        return trustsAny && hasRoots ? $"the connection string has both {TlsTrustAny} and {TlsTrustCertPath}; leave one out"
-            : (trustsAny || hasRoots) && !IsTrue(values, UseTls)
-                ? $"the connection string has {(trustsAny ? TlsTrustAny : TlsTrustCertPath)}, but lacks {UseTls}=true"
-            : null;
+        var trustsAny = IsTrue(values, TlsTrustAny);
+        var restriction = values.ContainsKey(TlsTrustCertPath) ? TlsTrustCertPath : IsTrue(values, TlsCheckName) ? TlsCheckName : null;
+        if (trustsAny && restriction is not null) return $"the connection string has both {TlsTrustAny} and {restriction}; leave one out";
+        var needsTls = trustsAny ? TlsTrustAny : restriction;
+        return needsTls is null || IsTrue(values, UseTls) ? null : $"the connection string has {needsTls}, but lacks {UseTls}=true";
     }
 
     private static string? Find(string key) => Array.Find(All, known => known.Equals(key.Trim(), StringComparison.OrdinalIgnoreCase));

@@ -20,8 +20,8 @@ internal static partial class Log
     )]
     public static partial void EndNotDelivered(ILogger logger, string transaction, string state, string broker, string reason);
 
-    [LoggerMessage(6, LogLevel.Warning, "The local part of transaction {Transaction} failed. The broker will check the transaction")]
-    public static partial void LocalTransactionFailed(ILogger logger, string transaction, Exception exception);
+    [LoggerMessage(6, LogLevel.Warning, "The checker failed for transaction {Transaction}. The broker will ask again")]
+    public static partial void CheckerFailed(ILogger logger, string transaction, Exception exception);
 
     [LoggerMessage(7, LogLevel.Warning, "Broker {Broker} checks transaction {Transaction}, and the client can't answer: {Reason}")]
     public static partial void CheckNotAnswered(ILogger logger, string broker, string transaction, string reason);
@@ -224,10 +224,6 @@ internal static partial class Log
         61, LogLevel.Error,
         "The offset file {Path} and its copy are damaged. The consumer's progress is lost, and it starts like a new one. Damage: {Damage}")]
     public static partial void OffsetFileLost(ILogger logger, string path, string damage);
-
-    [LoggerMessage(80, LogLevel.Warning, "Broker {Broker} has stored a message of {Topic}, but answered {Status}, so a crash can lose it. "
-        + "Check IsAcknowledged of each send, or set ThrowIfUnacknowledged. This warning appears once for each broker and status")]
-    public static partial void SendNotAcknowledged(ILogger logger, string broker, string topic, SendStatus status);
 
     [LoggerMessage(81, LogLevel.Warning, "Group {Group} has no retry queues at broker {Broker}, which therefore discards failed messages. "
         + "To retry them, run mqadmin updateSubGroup with -q 1")]

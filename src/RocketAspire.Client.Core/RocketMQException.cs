@@ -123,6 +123,21 @@ public sealed record SendAttempt(string BrokerName, string? Address, int? Code, 
     /// <summary>Whether the broker may have stored the message. If false, it didn't receive the message or refused it.</summary>
     public bool MayBeStored { get; init; }
 
+    /// <summary>The broker stores less safely than configured.</summary>
+    internal bool IsUnacknowledged =>
+        Code is ResponseCode.FlushDiskTimeout or ResponseCode.SlaveNotAvailable or ResponseCode.FlushSlaveTimeout;
+
+    internal static bool AnyUnacknowledged(IReadOnlyList<SendAttempt> attempts, string brokerName)
+    {
+        // The usual send has no failed attempt, and a lambda would be allocated for it too.
+        for (var i = 0; i < attempts.Count; i++)
+        {
+            if (attempts[i].IsUnacknowledged && attempts[i].BrokerName == brokerName) return true;
+        }
+
+        return false;
+    }
+
     public override string ToString() =>
         $"{BrokerName}{(Address is null ? "" : $" ({Address})")}: "
             + $"{(Code is { } code ? $"code {code}, " : "")}{Reason}{(Times > 1 ? $" ({Times} times)" : "")}";
@@ -152,17 +167,17 @@ public sealed class RocketMQSendException(
     /// <summary>True if the send timed out, or false if it used up its attempts.</summary>
     public bool RanOutOfTime { get; } = ranOutOfTime;
 
-    /// <summary>The result that the send would have returned without <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.</summary>
-    internal SendResult? Unacknowledged { get; init; }
+    /// <summary>A broker lacks its slave or a working disk.</summary>
+    internal bool IsUnacknowledged => Attempts.Any(static attempt => attempt.IsUnacknowledged);
 
     public override string? Advice => AdviceOf(Attempts);
 
     public override bool MayBeStored => Attempts.Any(static attempt => attempt.MayBeStored);
 
-    /// <remarks>True if a broker stored the message less safely than configured. Otherwise, the last attempt decides.</remarks>
+    /// <remarks>True if a broker stores less safely than configured. Otherwise, the last attempt decides.</remarks>
     /// <inheritdoc/>
     public override bool IsTransient =>
-        Unacknowledged is not null
+        IsUnacknowledged
         || Attempts.Count == 0
         || Attempts[^1] is var last && (last.Code is not { } code || RefusedCodes.AreTransient(code, last.Reason));
 
@@ -180,7 +195,9 @@ public sealed class RocketMQSendException(
     private static string? AdviceOf(IReadOnlyList<SendAttempt> attempts) => attempts switch
     {
         [] => "increase SendTimeout, or send fewer messages concurrently",
-        [.., { Code: ResponseCode.FlushDiskTimeout or ResponseCode.SlaveNotAvailable or ResponseCode.FlushSlaveTimeout }] =>
+        [.., { IsUnacknowledged: true }] when !attempts.Any(static attempt => attempt.MayBeStored) =>
+            "send the message again later; check the broker's slave and disk",
+        [.., { IsUnacknowledged: true }] =>
             "the message may be delivered or lost, so report a failure or send it again, and let consumers ignore duplicates; "
                 + "check the broker's slave and disk",
         [.., var last] => ResponseAdvice.For(last.Code, last.Reason),

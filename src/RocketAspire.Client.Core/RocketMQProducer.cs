@@ -11,9 +11,8 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Sends messages. Create it with <see cref="StartAsync"/>. It is thread-safe, so one producer per process is enough. A failed send throws.
-/// If a message is stored but not yet flushed or replicated, the send returns normally, and <see cref="SendResult.Status"/> reports it,
-/// unless you set <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
+/// Sends messages. Create it with <see cref="StartAsync"/>. It is thread-safe, so one producer per process is enough. A send throws unless
+/// a broker acknowledges its message.
 /// </summary>
 public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 {
@@ -110,16 +109,11 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// <summary>
     /// Sends a message and waits until a broker has stored it. Failed attempts are retried, for up to 10 seconds by default.
     /// </summary>
-    /// <returns>
-    /// The result. Check <see cref="SendResult.IsAcknowledged"/> to see whether the broker also flushed and replicated the message as
-    /// configured, or set <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
-    /// </returns>
+    /// <returns>The place of the message, which the broker has flushed and replicated as configured.</returns>
     /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
     /// <exception cref="RocketMQTopicNotFoundException">The topic doesn't exist, and no broker creates it.</exception>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
-    /// <exception cref="RocketMQSendException">
-    /// All attempts failed, the send timed out, or the options demand an acknowledgement that the broker didn't give.
-    /// </exception>
+    /// <exception cref="RocketMQSendException">All attempts failed, the send timed out, or no broker acknowledged it.</exception>
     /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     /// <exception cref="RocketMQResponseException">A broker refused the message for a reason that applies to all brokers.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled the send; a broker may have stored the message.</exception>
@@ -187,14 +181,10 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// </summary>
     /// <param name="message">The message. It must not have a delay, a priority or a Lite topic.</param>
     /// <param name="execute">
-    /// The local transaction, which receives the message id. If the half message isn't safely stored, it doesn't run, and the message is
-    /// rolled back.
+    /// The local transaction, which receives the message id. Its exception reaches the caller. It runs only after a broker has
+    /// acknowledged the half message.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait. The broker later checks a transaction that was left open.</param>
-    /// <returns>
-    /// The outcome. An exception from <paramref name="execute"/> isn't rethrown, but returned in
-    /// <see cref="TransactionResult.LocalError"/>.
-    /// </returns>
     /// <exception cref="InvalidOperationException">The options contain no <see
     /// cref="RocketMQProducerOptions.TransactionChecker"/>.</exception>
     /// <inheritdoc cref="SendAsync(RocketMQMessage, CancellationToken)"/>
@@ -222,22 +212,20 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         _transactions.BeginLocal(packed.Id);
         try
         {
-            var half = await _dispatch.SendAsync(packed, QueueChoice.For(message), SendKind.Transaction, cancellationToken)
-                .ConfigureAwait(false);
-            _registration.Add(packed.Topic);
-            var (state, error) = half.IsAcknowledged
-                ? await ExecuteAsync(packed.Id, execute, cancellationToken).ConfigureAwait(false)
-                : (TransactionState.Rollback, null);
-            // The local part has run, so the broker must get its result even when the caller has cancelled.
-            var isConfirmed = await _transactions.EndAsync(message, half, state, CancellationToken.None).ConfigureAwait(false);
-            return new(half, state, isConfirmed, error);
-        }
-        // The local part can't cause this exception, because ExecuteAsync returns its errors.
-        catch (RocketMQSendException e) when (e.Unacknowledged is { } half)
-        {
-            _registration.Add(packed.Topic);
-            await _transactions.EndAsync(message, half, TransactionState.Rollback, CancellationToken.None).ConfigureAwait(false);
-            throw;
+            var half = await SendHalfAsync(message, packed, _registration, cancellationToken).ConfigureAwait(false);
+            var state = TransactionState.Unknown;
+            bool isConfirmed;
+            try
+            {
+                state = await execute(packed.Id, cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                // The local part has run, so the broker must get its result even when the caller has cancelled.
+                isConfirmed = await _transactions.EndAsync(message, half, state, CancellationToken.None).ConfigureAwait(false);
+            }
+
+            return new(half, state, isConfirmed);
         }
         finally
         {
@@ -356,17 +344,25 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     internal void ExpectGroups(string topic, IReadOnlyList<KeyedGroup> groups) =>
         Client.Routes.Expect(Namespaces.Wrap(_options.Namespace, topic), groups);
 
-    private async ValueTask<(TransactionState State, Exception? Error)> ExecuteAsync(
-        string id, Func<string, CancellationToken, ValueTask<TransactionState>> execute, CancellationToken cancellationToken)
+    /// <summary>Rolls back the copies that brokers haven't acknowledged, which a check would otherwise commit as duplicates.</summary>
+    private async ValueTask<SendResult> SendHalfAsync(
+        RocketMQMessage message, OutgoingMessage packed, TransactionRegistration registration, CancellationToken cancellationToken)
     {
         try
         {
-            return (await execute(id, cancellationToken).ConfigureAwait(false), null);
+            var half = await _dispatch.SendAsync(packed, QueueChoice.For(message), SendKind.Transaction, cancellationToken)
+                .ConfigureAwait(false);
+            registration.Add(packed.Topic);
+            return half;
         }
-        catch (Exception e)
+        finally
         {
-            Log.LocalTransactionFailed(_logger, id, e);
-            return (TransactionState.Unknown, e);
+            foreach (var copy in packed.Abandoned)
+            {
+                registration.Add(packed.Topic);
+                await _transactions.EndAsync(message, copy.Without(_options.Namespace), TransactionState.Rollback, CancellationToken.None)
+                    .ConfigureAwait(false);
+            }
         }
     }
 

@@ -22,21 +22,15 @@ public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
     public int MaxRetries { get; init => field = AtLeast(0, value); } = 2;
 
     /// <summary>
-    /// Whether the producer sends a message again when a broker stored it but didn't flush or replicate it as required. This can create
-    /// duplicates. The default is false: the send returns, and <see cref="SendResult.Status"/> reports the problem.
-    /// </summary>
-    public bool RetryWhenNotSafe { get; init; }
-
-    /// <summary>
-    /// Whether a send throws a transient <see cref="RocketMQSendException"/> instead of returning a result whose
-    /// <see cref="SendResult.IsAcknowledged"/> is false. The default is false. Set it unless you check each result.
+    /// Whether a send throws a transient <see cref="RocketMQSendException"/> when no broker flushes and replicates the message as
+    /// configured. The default is true. If it is false, the send returns a result whose <see cref="SendResult.IsAcknowledged"/> is false,
+    /// and the message can be lost.
     /// </summary>
     /// <remarks>
-    /// The option sends no further copy: the send throws after the attempts of <see cref="RetryWhenNotSafe"/>, and the
-    /// <see cref="SendPipeline"/> doesn't repeat it. A transactional send first rolls its message back. One-way sends have no result, and
-    /// <see cref="RocketMQProducer.RequestAsync"/> still waits for the reply, which proves the delivery.
+    /// A send that may use any queue first tries the other broker groups, with the same id. The <see cref="SendPipeline"/> doesn't repeat
+    /// it. One-way sends have no result, and <see cref="RocketMQProducer.RequestAsync"/> waits for the reply, which proves the delivery.
     /// </remarks>
-    public bool ThrowIfUnacknowledged { get; init; }
+    public bool ThrowIfUnacknowledged { get; init; } = true;
 
     /// <summary>
     /// Whether the producer temporarily avoids brokers that answered slowly or not at all. The default is true. Apache's client calls this
@@ -147,14 +141,10 @@ public enum TransactionState
 /// <param name="Send">
 /// The result of sending the half message, which is hidden from consumers. Its offset refers to the broker's queue of half messages.
 /// </param>
-/// <param name="State">
-/// The outcome of the local transaction: <see cref="TransactionState.Unknown"/> if it threw, and <see cref="TransactionState.Rollback"/> if
-/// it didn't run because the half message wasn't safely stored.
-/// </param>
+/// <param name="State">The outcome of the local transaction.</param>
 /// <param name="EndDelivered">
 /// Whether the broker confirmed the commit or rollback. If it didn't receive it, it asks the transaction checker later. For
 /// <see cref="TransactionState.Unknown"/>, true means only that the producer sent that state. Always false behind a proxy, whose response
 /// confirms nothing.
 /// </param>
-/// <param name="LocalError">The exception that the local transaction threw, or null.</param>
-public sealed record TransactionResult(SendResult Send, TransactionState State, bool EndDelivered, Exception? LocalError);
+public sealed record TransactionResult(SendResult Send, TransactionState State, bool EndDelivered);

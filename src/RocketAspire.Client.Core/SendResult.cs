@@ -1,3 +1,5 @@
+using RocketAspire.Client.Messages;
+
 namespace RocketAspire.Client;
 
 /// <summary>How safely a broker has stored a message.</summary>
@@ -20,8 +22,8 @@ public enum SendStatus
 
 /// <summary>The result of a send.</summary>
 /// <param name="Status">
-/// How safely the message is stored. With any value but <see cref="SendStatus.Ok"/>, sending it again may duplicate it, and not sending it
-/// again may lose it.
+/// How safely the message is stored. It is <see cref="SendStatus.Ok"/> unless <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>
+/// is false. With another value, sending the message again may duplicate it, and not sending it again may lose it.
 /// </param>
 /// <param name="MessageId">The id that the client created (property UNIQ_KEY); for a batch the ids of its messages, separated by
 /// commas.</param>
@@ -54,4 +56,8 @@ public sealed record SendResult(
     /// The handle with which <c>RecallAsync</c> cancels a scheduled message. It is null for other messages, and for brokers before 5.3.2.
     /// </summary>
     public string? RecallHandle { get; init; }
+
+    /// <summary>The result as the application sees it, which names topics without their namespace.</summary>
+    internal SendResult Without(string? ns) =>
+        ns is null ? this : this with { Queue = Queue with { Topic = Namespaces.Unwrap(ns, Queue.Topic) } };
 }

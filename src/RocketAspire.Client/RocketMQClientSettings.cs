@@ -15,6 +15,7 @@ namespace RocketAspire.Client;
 public class RocketMQClientSettings
 {
     private bool _hasWarnedOfTls;
+    private bool? _tlsCheckName;
 
     /// <summary>
     /// The address of the cluster: its name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed
@@ -61,17 +62,14 @@ public class RocketMQClientSettings
     /// </summary>
     public bool UseTls { get; set; }
 
-    /// <summary>
-    /// The path of a PEM file with the root certificates to trust. By default, the client trusts the system's root certificates, and a
-    /// server's certificate must match its address.
-    /// </summary>
+    /// <summary>The path of a PEM file with the root certificates to trust. By default, the client trusts those of the system.</summary>
     public string? TlsTrustCertPath { get; set; }
 
     /// <summary>
-    /// Whether the client rejects a certificate that doesn't match the server's address. The default is false: if the certificate comes
-    /// from a root in <see cref="TlsTrustCertPath"/>, the client only logs a warning.
+    /// Whether the client rejects a certificate that doesn't match the server's address. The default is true. Turn it off only for
+    /// nodes whose addresses change, with a root in <see cref="TlsTrustCertPath"/> that signs only for this cluster.
     /// </summary>
-    public bool TlsCheckName { get; set; }
+    public bool TlsCheckName { get => _tlsCheckName ?? true; set => _tlsCheckName = Assign(value); }
 
     /// <summary>
     /// The path of a PEM file with the client certificate, for servers that require one. Set it together with <see cref="TlsKeyPath"/>. By
@@ -84,7 +82,7 @@ public class RocketMQClientSettings
 
     /// <summary>
     /// Whether the client accepts any server certificate, such as a self-signed one, without checking it. The default is false. It can't be
-    /// combined with <see cref="TlsTrustCertPath"/> or <see cref="TlsCheckName"/>.
+    /// combined with <see cref="TlsTrustCertPath"/> or an explicit <see cref="TlsCheckName"/>.
     /// </summary>
     public bool TlsTrustAny { get; set => field = Assign(value); }
 
@@ -191,7 +189,7 @@ public class RocketMQClientSettings
     /// <exception cref="InvalidOperationException">The settings contradict each other, or a certificate can't be used.</exception>
     internal TlsClient? Tls(ILoggerFactory? logs)
     {
-        var restriction = TlsTrustCertPath is not null ? nameof(TlsTrustCertPath) : TlsCheckName ? nameof(TlsCheckName) : null;
+        var restriction = TlsTrustCertPath is not null ? nameof(TlsTrustCertPath) : _tlsCheckName is true ? nameof(TlsCheckName) : null;
         if (TlsTrustAny && restriction is not null)
         {
             throw new InvalidOperationException(
@@ -216,7 +214,7 @@ public class RocketMQClientSettings
         {
             tls = TlsTrustAny ? TlsClient.TrustingAll
                 : TlsCheckName ? TlsClient.CheckingName(TlsTrustCertPath)
-                : TlsClient.Checking(TlsTrustCertPath);
+                : TlsClient.CheckingRoots(TlsTrustCertPath);
             return hasCertificate ? tls.WithCertificate(TlsCertPath!, TlsKeyPath!) : tls;
         }
         catch (InvalidDataException e)

@@ -163,7 +163,8 @@ public sealed record ConsoleOptions
         problem = null;
         try
         {
-            return string.IsNullOrEmpty(file) ? null : TlsClient.Checking(file == "system" ? null : file);
+            if (string.IsNullOrEmpty(file)) return null;
+            return file == "system" ? TlsClient.CheckingName(null) : TlsClient.CheckingRoots(file);
         }
         catch (InvalidDataException e)
         {

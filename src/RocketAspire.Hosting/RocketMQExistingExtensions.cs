@@ -30,16 +30,18 @@ public static class RocketMQExistingExtensions
     /// root certificates are trusted.
     /// </param>
     /// <param name="trustAny">True accepts any certificate without validation, as Apache's client does by default.</param>
+    /// <param name="checkName">False accepts a certificate of the trusted roots that doesn't name the node's address.</param>
     /// <exception cref="ArgumentException">Both <paramref name="trustCertPath"/> and <paramref name="trustAny"/> are given.</exception>
     /// <exception cref="InvalidOperationException">No earlier call names an existing cluster.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithExistingTls(
-        this IResourceBuilder<RocketMQClusterResource> builder, string? trustCertPath = null, bool trustAny = false)
+        this IResourceBuilder<RocketMQClusterResource> builder, string? trustCertPath = null, bool trustAny = false, bool checkName = true)
     {
         if (trustAny && trustCertPath is not null)
             throw new ArgumentException("trustAny accepts every certificate; give it or trustCertPath, not both", nameof(trustAny));
         var keys = new Dictionary<string, string> { [ConnectionKeys.UseTls] = "true" };
         if (trustAny) keys[ConnectionKeys.TlsTrustAny] = "true";
+        if (!checkName) keys[ConnectionKeys.TlsCheckName] = "false";
         if (trustCertPath is not null)
         {
             keys[ConnectionKeys.TlsTrustCertPath] = ClusterBuilder.Of(builder).Runs

@@ -36,8 +36,4 @@ internal static partial class Log
 
     [LoggerMessage(11, LogLevel.Error, "A changed certificate can't be used, the one before stays in force: {Reason}")]
     public static partial void CertificateBroken(ILogger logger, string reason);
-
-    [LoggerMessage(12, LogLevel.Warning, "The certificate {Subject} doesn't name {Host}. The client accepts it, as it accepts every "
-        + "certificate of the trusted roots. Give the node a certificate for its address, and set TlsCheckName")]
-    public static partial void CertificateOfAnotherHost(ILogger logger, string subject, string host);
 }

@@ -172,7 +172,7 @@ public sealed class RemotingClient : IAsyncDisposable
             SystemPorts.Current.PrepareConnect(socket, endpoint);
             using var limit = new CancellationTokenSource(_options.ConnectTimeout, _options.Time);
             var stream = await _options.Network.ConnectAsync(socket, endpoint, _options.PeerOf(address), limit.Token).ConfigureAwait(false);
-            if (_options.Tls is { } tls) stream = await tls.ConnectAsync(stream, Host(address), _logger, limit.Token).ConfigureAwait(false);
+            if (_options.Tls is { } tls) stream = await tls.ConnectAsync(stream, Host(address), limit.Token).ConfigureAwait(false);
             ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
             var connection = new RemotingConnection(socket, stream, _dispatcher, _options, _logger)
             {

@@ -48,7 +48,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
 
     private static TlsClient? Tls() => JavaProperty("tls.enable") != "true" ? null
         : JavaProperty("tls.client.trustCertPath") is { } roots && JavaProperty("tls.client.authServer") == "true"
-            ? TlsClient.Checking(roots)
+            ? TlsClient.CheckingRoots(roots)
             : TlsClient.TrustingAll;
 
     private static string? JavaProperty(string name) => Environment.GetEnvironmentVariable("JAVA_OPT")?.Split(' ')

@@ -76,8 +76,8 @@ public enum RocketMQFaults
 
     /// <summary>
     /// The broker answers that no slave has the message, and then loses it, like a master whose slave is down and whose disk then fails.
-    /// The send returns a result whose <see cref="Client.SendResult.IsAcknowledged"/> is false, or throws with
-    /// <see cref="Client.RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
+    /// A service passes unless it turns <see cref="Client.RocketMQProducerOptions.ThrowIfUnacknowledged"/> off and ignores
+    /// <see cref="Client.SendResult.IsAcknowledged"/>, or swallows the send's exception.
     /// </summary>
     /// <remarks>
     /// <see cref="CrashAtSend"/> and <see cref="Default"/> imply this fault. To exclude it, use <c>~UnacknowledgedSend</c> on its own,

@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -9,11 +10,15 @@ namespace RocketAspire.Testing;
 public sealed class RocketMQTestRequests
 {
     private const string QueueIdOfV2 = "e";
+    private const string SysFlagOfV2 = "f";
 
     internal static readonly int[] Sends = [RequestCode.SendMessage, RequestCode.SendMessageV2, RequestCode.SendBatchMessage];
 
     // RocketAspire.Client has a topic made by a message to a queue that no topic has; that is no message of the test's.
     private static readonly string NoQueue = int.MaxValue.ToString(System.Globalization.CultureInfo.InvariantCulture);
+
+    // With such a record, the client asks whether a broker acknowledges again.
+    private static readonly string RolledBack = $"{MessageSysFlag.TransactionRollback}";
 
     private readonly Lock _gate = new();
     private readonly List<Rule> _rules = [];
@@ -46,7 +51,8 @@ public sealed class RocketMQTestRequests
     }
 
     internal static bool IsProbe(RemotingCommand request) =>
-        request.Code == RequestCode.SendMessageV2 && request.ExtFields[QueueIdOfV2] == NoQueue;
+        request.Code == RequestCode.SendMessageV2
+        && (request.ExtFields[QueueIdOfV2] == NoQueue || request.ExtFields[SysFlagOfV2] == RolledBack);
 
     /// <summary>The broker's processors work behind these rules.</summary>
     internal IRequestProcessor Wrap(IRequestProcessor processor) => new Guarded(processor, this);

@@ -193,8 +193,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(message);
         var producer = await Running.Clients.Producer.WaitAsync(cancellationToken).ConfigureAwait(false);
         if (_options.LoggerFactory is { } logs) PayloadWarnings.Of(logs).Report(message.Body);
-        var sent = await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
-        return sent.IsAcknowledged ? sent : throw new RocketMQTestServerException($"The send to {message.Topic} ended with {sent.Status}.");
+        return await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ internal sealed class TestClients : IAsyncDisposable
     public TestClients(TestCluster cluster, string? ns)
     {
         var credentials = cluster.Access is null ? null : AccessControl.Own;
-        var tls = cluster.Certificate is { } certificate ? TlsClient.Checking(certificate.Path) : null;
+        var tls = cluster.Certificate is { } certificate ? TlsClient.CheckingName(certificate.Path) : null;
         _connection = new(() => OutsideOfInstances(
             () => new RocketMQConnection(
                 new RocketMQClientOptions { NameServers = [cluster.NameServer], Credentials = credentials, Tls = tls })));

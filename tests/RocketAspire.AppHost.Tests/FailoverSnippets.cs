@@ -22,7 +22,7 @@ public sealed class FailoverSnippets
 
         var nameServers = await app.GetConnectionStringAsync("rocketmq", ct);
         await using var producer = await RocketMQProducer.StartAsync(
-            new() { NameServers = nameServers!, Group = "shop", ThrowIfUnacknowledged = true }, ct);
+            new() { NameServers = nameServers!, Group = "shop" }, ct);
         var sent = await producer.SendAsync(new RocketMQMessage("Orders", "a lamp"u8.ToArray()), ct);
 
         var leader = await rocketmq.GetLeaderAsync("broker-a", ct);

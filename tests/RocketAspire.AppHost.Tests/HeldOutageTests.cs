@@ -99,8 +99,9 @@ public sealed class HeldOutageTests
     [Trait("Run", "Full")]
     public async Task The_check_of_a_groups_place_fails_on_a_release_whose_replicas_copy_no_offsets()
     {
-        await using var app = await RunningApplication.StartAsync(static cluster =>
-            cluster.WithTopology("2m-2s-sync").WithNameServers(1).BehaveLike("5.5").AddTopic("orders", "Orders"));
+        await using var app = await RunningApplication.StartAsync(
+            static cluster => cluster.WithTopology("2m-2s-sync").WithNameServers(1).BehaveLike("5.5").AddTopic("orders", "Orders"),
+            "--offsets-repair", "false");
         await using var shop = await app.OpenShopAsync();
         await shop.PlaceAsync(Enumerable.Range(1, 16));
         await shop.PackAsync();

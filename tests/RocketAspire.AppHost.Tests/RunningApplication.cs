@@ -10,9 +10,9 @@ internal sealed class RunningApplication(IDistributedApplicationTestingBuilder b
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public static async Task<RunningApplication> StartAsync(Action<IResourceBuilder<RocketMQClusterResource>> compose)
+    public static async Task<RunningApplication> StartAsync(Action<IResourceBuilder<RocketMQClusterResource>> compose, params string[] args)
     {
-        var builder = DistributedApplicationTestingBuilder.Create("--port-offset", "auto");
+        var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", .. args]);
         compose(builder.AddRocketMQ("rocketmq").WithProxy(false));
         var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct).WaitAsync(TimeSpan.FromMinutes(3), Ct);

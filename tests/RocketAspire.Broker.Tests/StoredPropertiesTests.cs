@@ -26,6 +26,17 @@ public sealed class StoredPropertiesTests
     }
 
     [Fact]
+    public async Task A_property_without_a_value_is_dropped()
+    {
+        await using var broker = await TestBroker.StartAsync();
+
+        await broker.SentAsync("orders", "m", properties: "empty\u0001\u0002own\u0001x\u0002");
+
+        var stored = System.Text.Encoding.UTF8.GetString(Assert.Single(await broker.PulledAsync("orders")).Properties.Span);
+        Assert.StartsWith("own\u0001x\u0002", stored, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_message_without_an_id_gets_one_of_its_own()
     {
         await using var broker = await TestBroker.StartAsync();

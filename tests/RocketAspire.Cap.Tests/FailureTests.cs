@@ -34,6 +34,18 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public async Task A_subscriber_whose_request_times_out_gets_the_event_again()
+    {
+        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        var subscriber = new TimesOutOnce();
+        await using var shop = await Application.StartAsync(rocketmq.ConnectionString, null, subscriber);
+
+        await shop.Publisher.PublishAsync("order.created", new Order(1, "lamp"), cancellationToken: Ct);
+
+        Assert.Equal(1, (await subscriber.Finished.Task.WaitAsync(Eventually.Limit, Ct)).Number);
+    }
+
+    [Fact]
     public async Task Sent_means_acknowledged()
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(

@@ -21,6 +21,20 @@ internal sealed class CreatedOrders : ICapSubscribe
     public void Handle(Order? order, [FromCap] CapHeader headers) => Seen.Enqueue(new Received(order, headers));
 }
 
+internal sealed class TimesOutOnce : ICapSubscribe
+{
+    private int _calls;
+
+    public TaskCompletionSource<Order> Finished { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    [CapSubscribe("order.created")]
+    public void Handle(Order order)
+    {
+        if (Interlocked.Increment(ref _calls) == 1) throw new TaskCanceledException("no answer", new TimeoutException());
+        Finished.TrySetResult(order);
+    }
+}
+
 internal sealed class PaidOrders : ICapSubscribe
 {
     public ConcurrentQueue<Received> Seen { get; } = new();

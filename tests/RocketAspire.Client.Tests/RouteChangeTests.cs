@@ -132,7 +132,7 @@ public sealed class RouteChangeTests
         var nameServer = await cluster.ServeAsync(Routes(() => Interlocked.Increment(ref asked) == 1
             ? new() { ["broker-a"] = new() { [0] = a } }
             : new() { ["broker-a"] = new() { [0] = a }, ["broker-b"] = new() { [0] = b } }));
-        await using var producer = await RocketMQProducer.StartAsync(Options(nameServer), Ct);
+        await using var producer = await RocketMQProducer.StartAsync(Options(nameServer) with { ThrowIfUnacknowledged = false }, Ct);
 
         // A heartbeat that it answers, as the one to a new route's brokers, gives it another chance.
         await TestSupport.Eventually.TrueAsync("twenty sends to the second broker in a row", async () =>

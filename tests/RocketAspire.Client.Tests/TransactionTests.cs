@@ -53,18 +53,16 @@ public sealed class TransactionTests
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
         var open = await producer.SendInTransactionAsync(Message(topic, "open"), static (_, _) => new(TransactionState.Unknown), Ct);
-        var failed = await producer.SendInTransactionAsync(
-            Message(topic, "to roll back"),
-            static (_, _) => throw new InvalidOperationException("local part"),
-            Ct
-        );
+        var failing = Message(topic, "to roll back") with { MessageId = "failing" };
+        var failed = await Assert.ThrowsAsync<IOException>(
+            async () => await producer.SendInTransactionAsync(failing, static (_, _) => throw new IOException("local part"), Ct));
         await producer.SendInTransactionAsync(Message(topic, "checker fails first"), static (_, _) => new(TransactionState.Unknown), Ct);
 
         Assert.Equal(TransactionState.Unknown, open.State);
-        Assert.Equal(("local part", TransactionState.Unknown), (failed.LocalError!.Message, failed.State));
+        Assert.Equal("local part", failed.Message);
         await Eventually.TrueAsync("both committed ones", async () => (await cluster.ReadAsync(topic)).Count == 2);
         Assert.Contains($"{topic}/open/{open.Send.MessageId}", asked.Keys);
-        await Eventually.TrueAsync("the third was asked about", () => asked.ContainsKey($"{topic}/to roll back/{failed.Send.MessageId}"));
+        await Eventually.TrueAsync("the third was asked about", () => asked.ContainsKey($"{topic}/to roll back/failing"));
         Assert.Equal(2, (await cluster.ReadAsync(topic)).Count);
     }
 
@@ -88,7 +86,7 @@ public sealed class TransactionTests
         await using var first = await RocketMQProducer.StartAsync(options, Ct);
         await using var second = await RocketMQProducer.StartAsync(options, Ct);
 
-        var result = await first.SendInTransactionAsync(Message(topic, "late"), async (_, _) =>
+        await first.SendInTransactionAsync(Message(topic, "late"), async (_, _) =>
         {
             await Eventually.TrueAsync("the other instance's answer", () => isYoung
                 ? Volatile.Read(ref asked) > 1
@@ -97,7 +95,6 @@ public sealed class TransactionTests
         }, Ct);
         await first.SendAsync(Message(topic, "marker"), Ct);
 
-        Assert.Null(result.LocalError);
         var stored = await cluster.ReadAsync(topic, isYoung ? 2 : 1);
         Assert.Equal(expected, string.Join(' ', stored.Select(static message => Encoding.UTF8.GetString(message.Body.Span))));
     }

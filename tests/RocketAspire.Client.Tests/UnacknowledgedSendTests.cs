@@ -7,7 +7,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>What <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/> makes of a message that isn't stored safely.</summary>
+/// <summary>What a producer makes of a message that isn't stored safely.</summary>
 public sealed class UnacknowledgedSendTests : IAsyncDisposable
 {
     private static readonly RocketMQMessage Message = new("T", new byte[1]);
@@ -43,14 +43,14 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     [InlineData("ordered")]
     [InlineData("delayed")]
     [InlineData("reply")]
-    public async Task Each_kind_of_send_throws_only_with_the_option(string kind)
+    public async Task Each_kind_of_send_throws_unless_the_option_is_off(string kind)
     {
-        await using var strict = await StartAsync(static _ => ResponseCode.SlaveNotAvailable);
-        await using var usual = await StartAsync(
+        await using var usual = await StartAsync(static _ => ResponseCode.SlaveNotAvailable);
+        await using var lenient = await StartAsync(
             static _ => ResponseCode.SlaveNotAvailable, static options => options with { ThrowIfUnacknowledged = false });
 
-        await Assert.ThrowsAsync<RocketMQSendException>(async () => await SendAsync(strict, kind));
-        Assert.Equal(SendStatus.SlaveNotAvailable, (await SendAsync(usual, kind)).Status);
+        await Assert.ThrowsAsync<RocketMQSendException>(async () => await SendAsync(usual, kind));
+        Assert.Equal(SendStatus.SlaveNotAvailable, (await SendAsync(lenient, kind)).Status);
     }
 
     [Fact]
@@ -72,19 +72,6 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
         await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(Message, Ct));
 
         Assert.Equal(1, _stored);
-    }
-
-    [Fact]
-    public async Task With_RetryWhenNotSafe_a_send_throws_only_when_no_attempt_is_acknowledged()
-    {
-        await using var producer = await StartAsync(
-            static number => number == 5 ? ResponseCode.Success : ResponseCode.SlaveNotAvailable,
-            static options => options with { RetryWhenNotSafe = true });
-
-        var e = await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(Message, Ct));
-
-        Assert.Equal(3, e.Attempts.Sum(static attempt => attempt.Times));
-        Assert.True((await producer.SendAsync(Message, Ct)).IsAcknowledged);
     }
 
     [Fact]
@@ -156,7 +143,7 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
         };
         var nameServer = await _cluster.ServeAsync(
             (RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route.Encode(quoteKeys: false))));
-        var options = new RocketMQProducerOptions { NameServers = nameServer, Group = "g", ThrowIfUnacknowledged = true };
+        var options = new RocketMQProducerOptions { NameServers = nameServer, Group = "g" };
         return await RocketMQProducer.StartAsync(configure?.Invoke(options) ?? options, Ct);
 
         RemotingCommand Store(RemotingCommand request)

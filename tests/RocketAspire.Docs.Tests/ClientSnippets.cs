@@ -13,7 +13,7 @@ internal static class ClientSnippets
     public static void Compose(WebApplicationBuilder builder)
     {
         builder.AddServiceDefaults();
-        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
+        builder.AddRocketMQProducer("rocketmq");
         builder.AddRocketMQConsumer<ParcelHandler>("rocketmq", consumer =>
         {
             consumer.Group = "parcels";
@@ -51,7 +51,7 @@ internal static class ClientSnippets
     public static async Task StartAsync()
     {
         await using var sender = await RocketMQProducer.StartAsync(
-            new RocketMQProducerOptions { NameServers = "127.0.0.1:9876;127.0.0.1:9877", Group = "shop", ThrowIfUnacknowledged = true }
+            new RocketMQProducerOptions { NameServers = "127.0.0.1:9876;127.0.0.1:9877", Group = "shop" }
         );
         await using var consumer = await RocketMQConsumer.StartAsync(
             new RocketMQConsumerOptions { NameServers = "127.0.0.1:9876", Group = "parcels", Subscriptions = ["Orders"], Orderly = true },

@@ -12,7 +12,7 @@ internal static class MessagingSnippets
     public static void SendAndConsume(string[] args)
     {
         var builder = WebApplication.CreateBuilder(args);
-        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
+        builder.AddRocketMQProducer("rocketmq");
         builder.AddRocketMQConsumer<PackingHandler, Order>("rocketmq", group: "parcels", topic: "Orders");
 
         var app = builder.Build();

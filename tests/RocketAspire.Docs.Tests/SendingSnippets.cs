@@ -15,7 +15,7 @@ internal static class SendingSnippets
 {
     public static void Register(WebApplicationBuilder builder)
     {
-        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
+        builder.AddRocketMQProducer("rocketmq");
     }
 
     public static async Task SendAsync(IRocketMQProducer producer, Order order)

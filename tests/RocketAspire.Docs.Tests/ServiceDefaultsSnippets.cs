@@ -13,7 +13,7 @@ internal static class ServiceDefaultsSnippets
     {
         var builder = WebApplication.CreateBuilder(args);
         builder.AddServiceDefaults();
-        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
+        builder.AddRocketMQProducer("rocketmq");
 
         var app = builder.Build();
         app.MapDefaultEndpoints();

@@ -13,7 +13,7 @@ internal static class TestServerSnippets
         await using var rocketmq = await RocketMQTestServer.StartAsync();
         // Start your service here, with rocketmq.ConnectionString; its group is "parcels".
         await using var shop = await RocketMQProducer.StartAsync(
-            new RocketMQProducerOptions { NameServers = rocketmq.ConnectionString, Group = "shop", ThrowIfUnacknowledged = true }
+            new RocketMQProducerOptions { NameServers = rocketmq.ConnectionString, Group = "shop" }
         );
         await shop.SendAsync(new RocketMQMessage("Orders", order));
         await rocketmq.WaitUntilConsumedAsync("Orders", group: "parcels");

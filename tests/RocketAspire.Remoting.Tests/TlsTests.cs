@@ -84,7 +84,7 @@ public sealed class TlsTests : IAsyncDisposable
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         var made = await ServeAsync(new TlsSettings());
-        await RefusedAsync(made, TlsClient.Checking(null));
+        await RefusedAsync(made, TlsClient.CheckingRoots(null));
 
         var root = new TestRoot("root");
         root.Write(_folder["root.pem"]);
@@ -92,9 +92,9 @@ public sealed class TlsTests : IAsyncDisposable
         var issued = await ServeAsync(
             new TlsSettings { TestMode = false, Server = new(_folder["server.pem"], _folder["server.key"], null, false, null) }
         );
-        await RefusedAsync(issued, TlsClient.Checking(null));
-        Assert.Equal("x", await EchoAsync(issued, TlsClient.Checking(_folder["root.pem"]), "x"));
-        await RefusedAsync(made, TlsClient.Checking(_folder["root.pem"]));
+        await RefusedAsync(issued, TlsClient.CheckingRoots(null));
+        Assert.Equal("x", await EchoAsync(issued, TlsClient.CheckingRoots(_folder["root.pem"]), "x"));
+        await RefusedAsync(made, TlsClient.CheckingRoots(_folder["root.pem"]));
     }
 
     [Fact]

@@ -116,7 +116,7 @@ public sealed class SecurityTests : IDisposable
         var options = Clients.Producer(server) with { SendTimeout = TimeSpan.FromSeconds(2) };
 
         await using var secure = await RocketMQProducer.StartAsync(
-            options with { Tls = TlsClient.Checking(server.CertificatePath), SendTimeout = TimeSpan.FromSeconds(10) }, Ct);
+            options with { Tls = TlsClient.CheckingName(server.CertificatePath), SendTimeout = TimeSpan.FromSeconds(10) }, Ct);
         Assert.True((await secure.SendAsync(Clients.Message("orders", "encrypted"), Ct)).IsAcknowledged);
 
         await using var plain = await RocketMQProducer.StartAsync(options, Ct);

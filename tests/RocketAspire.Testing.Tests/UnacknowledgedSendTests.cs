@@ -20,11 +20,11 @@ public sealed class UnacknowledgedSendTests
 
         Assert.Equal(RocketMQFaults.UnacknowledgedSend, verdict.Faults);
         Assert.Matches(@"^UnacknowledgedSend of orders #\d$", Assert.Single(verdict.Replay));
-        Assert.Contains("Set ThrowIfUnacknowledged", verdict.Message, StringComparison.Ordinal);
+        Assert.Contains("Leave ThrowIfUnacknowledged", verdict.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public Task A_service_with_the_option_passes() => RocketMQChaos.RunAsync(
+    public Task A_service_with_the_default_passes() => RocketMQChaos.RunAsync(
         Options, static run => ShopAsync(run, throws: true, static async (producer, order) => await producer.SendAsync(order, Ct)));
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class UnacknowledgedSendTests
         }));
 
     [Fact]
-    public Task A_transactional_send_with_the_option_passes() => RocketMQChaos.RunAsync(
+    public Task A_transactional_send_passes() => RocketMQChaos.RunAsync(
         Options, static run => ShopAsync(run, throws: true, static async (producer, order) =>
             await producer.SendInTransactionAsync(order, static (_, _) => new(TransactionState.Commit), Ct)));
 
@@ -45,7 +45,7 @@ public sealed class UnacknowledgedSendTests
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await server.CreateTopicAsync("orders", cancellationToken: Ct);
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = server.ConnectionString, Group = "shop" }, Ct);
+        await using var producer = await RocketMQProducer.StartAsync(Clients.Producer(server) with { ThrowIfUnacknowledged = false }, Ct);
         var fault = server.AddFault(RocketMQFaults.UnacknowledgedSend, "orders");
 
         await producer.SendOnewayAsync(Clients.Message("orders", "one-way"), Ct);

@@ -55,7 +55,8 @@ internal sealed class ClientComparison(Repository repository, string? rocketmq, 
                 var sent = 0L;
                 while (!time.IsCancellationRequested)
                 {
-                    if ((await producer.SendAsync(message, CancellationToken.None).ConfigureAwait(false)).IsAcknowledged) sent++;
+                    await producer.SendAsync(message, CancellationToken.None).ConfigureAwait(false);
+                    sent++;
                 }
 
                 return sent;

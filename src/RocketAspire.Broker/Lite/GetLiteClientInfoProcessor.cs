@@ -10,10 +10,6 @@ internal sealed class GetLiteClientInfoProcessor(LiteReports reports)
     : ImmediateProcessor<GetLiteClientInfoRequestHeader>(RequestCode.GetLiteClientInfo)
 {
     protected override RemotingCommand Process(
-        RemotingConnection connection, RemotingCommand request, GetLiteClientInfoRequestHeader header)
-    {
-        return reports.OfClient(header.ClientId, header.MaxCount) is { } body
-            ? request.CreateResponse(ResponseCode.Success, body: body)
-            : request.CreateResponse(ResponseCode.QueryNotFound, $"the client {header.ClientId} subscribes to no lite topic");
-    }
+        RemotingConnection connection, RemotingCommand request, GetLiteClientInfoRequestHeader header) =>
+        request.CreateResponse(ResponseCode.Success, body: reports.OfClient(header));
 }

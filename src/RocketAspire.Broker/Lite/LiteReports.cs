@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Lite;
@@ -84,19 +85,22 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         });
     }
 
-    public byte[]? OfClient(string clientId, int most)
+    public byte[] OfClient(GetLiteClientInfoRequestHeader asked)
     {
-        if (lite.Subscriptions.Find(clientId) is not { } client) return null;
-        var names = client.TakesAll && lite.Follow(client.Topic) is { } parent ? [.. parent.Queues.Keys] : client.LiteTopics.ToList();
+        var client = lite.Subscriptions.Find(asked.ClientId);
+        var names = client is { TakesAll: true } && lite.Follow(client.Topic) is { } parent
+            ? [.. parent.Queues.Keys]
+            : client?.LiteTopics.ToList();
         return Json(json =>
         {
-            json.Property("clientId", clientId);
-            json.Property("group", client.Group);
-            json.Property("lastAccessTime", client.SeenAt);
-            json.Property("lastConsumeTime", client.SeenAt);
-            json.Property("liteTopicCount", names.Count);
-            json.Property("liteTopicSet", names.Order(StringComparer.Ordinal).Take(most));
-            json.Property("parentTopic", client.Topic);
+            json.Property("clientId", asked.ClientId);
+            json.Property("group", client?.Group ?? asked.Group);
+            json.Property("lastAccessTime", client?.SeenAt ?? 0);
+            json.Property("lastConsumeTime", client?.SeenAt ?? 0);
+            // Apache's count for a client without a subscription.
+            json.Property("liteTopicCount", names?.Count ?? -1);
+            json.Property("liteTopicSet", (names ?? []).Order(StringComparer.Ordinal).Take(asked.MaxCount));
+            json.Property("parentTopic", client?.Topic ?? asked.ParentTopic);
         });
     }
 

@@ -25,7 +25,7 @@ internal sealed class BrokerMarks(BrokerAddress address, LiveOptions liveOptions
     /// Returns the properties with this broker's marks. A message that a consumer resends has another broker's marks, which are replaced.
     /// It may also have its pop receipt, which must go because it would be taken for the copy's own.
     /// </summary>
-    /// <remarks>WAIT is an instruction to the broker and isn't stored either.</remarks>
+    /// <remarks>WAIT is an instruction to the broker and isn't stored either, and Apache's brokers drop empty values.</remarks>
     public byte[] AddTo(ReadOnlySpan<byte> properties) => Add(properties, _rules.AddsMessageId, _rules.RemovesWait);
 
     /// <summary>As <see cref="AddTo"/>, for a message of a transaction.</summary>
@@ -50,7 +50,7 @@ internal sealed class BrokerMarks(BrokerAddress address, LiveOptions liveOptions
         var rest = properties;
         while (MessageProperties.Next(ref rest, out var name, out var value))
         {
-            if (IsLeftOut(name, removesWait))
+            if (value.IsEmpty || IsLeftOut(name, removesWait))
             {
                 isChanged = true;
                 continue;

@@ -30,8 +30,8 @@ internal static class RecordCheck
     private static string? WhyIllegal(MessageRecord record, TopicConfig topic, int maxBodyBytes)
     {
         if (record.Body.Length > maxBodyBytes) return $"its body has {record.Body.Length} bytes, and maxMessageSize is {maxBodyBytes}";
-        // The store gives such a record no place in a queue.
-        if (MessageSysFlag.TransactionOf(record.SysFlag) is MessageSysFlag.TransactionPrepared or MessageSysFlag.TransactionRollback)
+        // The store would give such a record no place in a queue. With the flag of a rollback, a producer asks for just that.
+        if (MessageSysFlag.TransactionOf(record.SysFlag) == MessageSysFlag.TransactionPrepared)
             return "its sysFlag marks it as part of a transaction, but it lacks the property TRAN_MSG";
         var properties = record.Properties.Span;
         var lite = IsLiteParent(topic) ? MessageProperties.Find(properties, "__LITE_TOPIC"u8) : default;

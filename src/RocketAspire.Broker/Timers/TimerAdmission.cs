@@ -21,6 +21,7 @@ public sealed class TimerAdmission(LiveOptions liveOptions, TimeProvider time)
     {
         stored = message;
         if (message.Topic == TopicNames.Timer || !TimerProperties.IsTimed(message.Properties.Span)) return null;
+        if (MessageSysFlag.TransactionOf(message.SysFlag) == MessageSysFlag.TransactionRollback) return null;
         var options = liveOptions.Current;
         if (!options.Rules.HasTimers) return null;
         if (!options.TimerWheelEnable)

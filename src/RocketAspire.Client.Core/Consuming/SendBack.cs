@@ -57,6 +57,8 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
             Group = group,
             Client = client,
             SendTimeout = CopyLimit,
+            // Each repeated return would store a further copy, and a slave that lacks the copy lacks the later offset too.
+            ThrowIfUnacknowledged = false,
         },
         group,
         logger
@@ -103,11 +105,10 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
             }
 
             if (!isLast && await IsLockedAnywhereAsync().ConfigureAwait(false)) return false;
-            var result = await _dispatch
+            await _dispatch
                 .SendAsync(Copy(message, delayLevel, isLast, null), QueueChoice.InTurn, SendKind.Normal, CancellationToken.None)
                 .ConfigureAwait(false);
-            return result.IsAcknowledged
-                || result.Status is SendStatus.FlushDiskTimeout or SendStatus.FlushSlaveTimeout or SendStatus.SlaveNotAvailable;
+            return true;
         }
         catch (Exception e) when (Failures.IsCluster(e) || e is ArgumentException or ObjectDisposedException)
         {

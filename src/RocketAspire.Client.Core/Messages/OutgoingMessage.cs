@@ -47,12 +47,17 @@ internal sealed class OutgoingMessage
 
     public int? MaxReconsumeTimes { get; init; }
 
+    /// <summary>The copies that brokers have stored without an acknowledgement.</summary>
+    public IReadOnlyList<SendResult> Abandoned { get; private set; } = [];
+
     /// <summary>The request's code.</summary>
     public int Code => IsReply ? RequestCode.SendReplyMessageV2 : IsBatch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2;
 
     /// <summary>The message's size in a batch. Its properties don't change after the first call.</summary>
     /// <exception cref="ArgumentException">The properties are too large.</exception>
     public int BatchBytes => _batchBytes > 0 ? _batchBytes : _batchBytes = BatchMessageCodec.Measure(Body.Length, Properties);
+
+    public void Abandon(SendResult copy) => Abandoned = [.. Abandoned, copy];
 
     /// <returns><see cref="BatchBytes"/>.</returns>
     public int WriteToBatch(Span<byte> destination) => BatchMessageCodec.Write(destination, Flag, Body.Span, Properties);

@@ -13,6 +13,9 @@ internal static class SystemProperties
     /// <summary>This client's own property: how often receivers that don't subscribe to a retry have passed it on in a row.</summary>
     public const string Passes = "__PASSES";
 
+    /// <summary>The property with which the tools mark the first copy of a dead letter.</summary>
+    public const string ResentLetter = "__RESENT_LETTER";
+
     private static readonly HashSet<string> Others = new(StringComparer.Ordinal)
     {
         MessageProperties.MinOffset,
@@ -37,6 +40,7 @@ internal static class SystemProperties
         ClientTelemetry.TraceParent,
         DeadLetters.ReasonProperty,
         Passes,
+        ResentLetter,
         "BORN_HOST", "BORN_TIMESTAMP", "DLQ_ORIGIN_TOPIC", "DLQ_ORIGIN_MESSAGE_ID", "EXTEND_UNIQ_INFO", "INNER_MULTI_DISPATCH",
         "INNER_MULTI_QUEUE_OFFSET", "INNER_NUM", "MQ2_FLAG", "POP_CK_OFFSET", "PROPERTY_FORWARD_QUEUE_ID", "REDIRECT",
         "TIMER_ROLL_TIMES", "__CRC32#", "__transactionId__", "__BORNHOST", "INNER_BASE", "TIMER_DELAY_LEVEL", "TRACE_CONTEXT",

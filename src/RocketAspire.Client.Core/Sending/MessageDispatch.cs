@@ -6,8 +6,6 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
 using RocketAspire.Client.Telemetry;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Sending;
 
@@ -30,20 +28,16 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     private readonly SendWindow _window = new(options.MaxInFlight, options.MaxInFlightBytes);
     private readonly TimeProvider _time = client.Time;
     private readonly ObserverSet _observers = new(options, logger);
-    private readonly SendCombiner _combiner = new(client, options, group);
-    private readonly SendFailures _failures = new(client, group);
-    private readonly SendResults _results = new(client, options, logger);
-    private volatile bool _ending;
+    private readonly BrokerAttempts _attempts = new(client, options, group, logger);
 
-    public LatencyFaults Faults { get; } = new(client.Time, options.LatencyFaultTolerance);
+    public LatencyFaults Faults => _attempts.Faults;
 
     public int InFlight => _window.Count;
 
     /// <summary>Completes when no send is running. From now on, sends no longer wait for absent brokers.</summary>
     public Task EndAsync()
     {
-        _ending = true;
-        _failures.End();
+        _attempts.End();
         return _window.WhenEmptyAsync();
     }
 
@@ -105,8 +99,8 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             : new(SendInWindowAsync(message, choice, kind, doubt: null, cancellationToken).AsTask());
 
     /// <summary>
-    /// Passes failures that every attempt would repeat around the pipeline. An unacknowledged send goes around it too, because each retry
-    /// would store another copy.
+    /// Passes failures that every attempt would repeat around the pipeline. An unacknowledged send goes around it too, because a slave is
+    /// seldom back within a pipeline's time.
     /// </summary>
     private async ValueTask<SendResult> SendThroughPipelineAsync(
         ResiliencePipeline pipeline,
@@ -126,7 +120,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
                     {
                         return await SendInWindowAsync(message, choice, kind, doubt, token).ConfigureAwait(false);
                     }
-                    catch (Exception e) when (e is not (RocketMQSendException { Unacknowledged: null }
+                    catch (Exception e) when (e is not (RocketMQSendException { IsUnacknowledged: false }
                         or RocketMQNameServersUnavailableException or OperationCanceledException))
                     {
                         final = ExceptionDispatchInfo.Capture(e);
@@ -170,7 +164,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             {
                 var result = await SendWithRetriesAsync(message, choice, state, cancellationToken).ConfigureAwait(false);
                 if (state.Observation is { } seen) seen.Result = result;
-                return result is null ? null! : _results.ForCaller(result, message, state);
+                return result is null ? null! : ForCaller(result, message, state);
             }
             finally
             {
@@ -212,6 +206,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     )
     {
         SendResult? unsafeResult = null;
+        var isFinal = false;
         var inTime = state.Left > TimeSpan.Zero;
         while (inTime && state.Counted <= options.MaxRetries)
         {
@@ -221,14 +216,22 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
                 // The route is from the middle of an election. The next query follows when a new leader may be registered.
                 var brokers = string.Join(',', queues.Route.BrokerDatas.Select(static broker => broker.BrokerName));
                 const string Reason = "no queue of the topic is writable: its broker groups have no master or accept no writes";
-                await FailedAsync(message, state, new(brokers, null, null, Reason), null, true, cancellationToken).ConfigureAwait(false);
+                await _attempts.FailedAsync(message, state, new(brokers, null, null, Reason), null, true, cancellationToken)
+                    .ConfigureAwait(false);
                 inTime =
                     state.Counted > options.MaxRetries || await state.PauseAsync(RouteDelay, cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
+            if (SendAttempt.AnyUnacknowledged(state.Tried, queue.BrokerName))
+            {
+                // No other broker group is left, and this one would only store another copy.
+                isFinal = true;
+                break;
+            }
+
             if (state.HasTried(queue.BrokerName) && !await state.PauseAsync(default, cancellationToken).ConfigureAwait(false)) break;
-            var result = await AttemptOnceAsync(
+            var result = await _attempts.MakeAsync(
                     message,
                     queue,
                     choice,
@@ -241,135 +244,39 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             inTime = state.Left > TimeSpan.Zero;
             if (result is null) continue;
             if (result.IsAcknowledged) return result;
-            _results.NoteUnacknowledged(result, state);
-            if (!options.RetryWhenNotSafe) return result;
-            unsafeResult = result;
-            state.Counted++;
-        }
-
-        // A broker has stored the message, which the result says more precisely than an exception.
-        if (unsafeResult is not null) return unsafeResult;
-        throw new RocketMQSendException(message.Topic, state.History, state.Counted <= options.MaxRetries, state.Took, state.LastError);
-    }
-
-    /// <summary>Null: the message is probably not stored, and another attempt may succeed.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<SendResult?> AttemptOnceAsync(
-        OutgoingMessage message,
-        MessageQueue queue,
-        QueueChoice choice,
-        bool canMove,
-        SendState state,
-        CancellationToken cancellationToken
-    )
-    {
-        if (client.Routes.MasterOf(queue.BrokerName) is not { } address)
-        {
-            await FailedAsync(message, state, new(queue.BrokerName, null, null, "the broker group has no master"), null, true, cancellationToken)
-                .ConfigureAwait(false);
-            return null;
-        }
-
-        if (state.Observation is { } seen) (seen.BrokerAddress, seen.Attempts) = (address, seen.Attempts + 1);
-        try
-        {
-            if (BrokerFeatures.AreNeededBy(message.Original))
+            if (!DemandsAcknowledgement(state))
             {
-                await client.Connection.Features.DemandAsync(address, queue, message.Original!, LimitOf(state), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-            if (state.Kind == SendKind.Oneway)
-            {
-                var request = message.ToRequest(group, queue, options.NewTopicQueues, client.Connection.Options);
-                await client.Connection.TellAsync(address, request, cancellationToken).ConfigureAwait(false);
-                state.Sent = true;
-                return null;
-            }
-
-            var (started, limit) = (_time.GetTimestamp(), LimitOf(state));
-            var answer = await RequestThroughBrokerPipelineAsync(
-                    address, message, queue, _combiner.Takes(message, choice, state, limit), limit,
-                    client.SilentBrokers.ForSend(started, canMove), cancellationToken)
-                .ConfigureAwait(false);
-            if (answer.ToResult(address, message.Code, message.Id, isHalf: state.Kind == SendKind.Transaction) is { } result)
-            {
-                state.Observation?.Answered(answer.Fields);
-                _failures.Succeeded(queue);
-                if (result.IsAcknowledged) Faults.Succeeded(queue.BrokerName, _time.GetElapsedTime(started));
-                else AvoidBroker(message, queue);
+                _attempts.AvoidBroker(message, queue);
                 return result;
             }
 
-            await RefusedAsync(message, queue, address, answer, state, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RocketMQNotSupportedException e)
-        {
-            e.IsStoredBefore = state.MayBeStored;
-            state.Trace(e, queue.BrokerName, address);
-            throw;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            // A pipeline's timeout may try the send again.
-            state.Note(new(queue.BrokerName, address, null, "cancelled before the answer") { MayBeStored = true });
-            throw;
-        }
-        catch (Exception e) when (Failures.IsTransport(e) || e is ExecutionRejectedException)
-        {
-            if (e is RemotingTimeoutException or RemotingSendException) _failures.Failed(queue, e);
-            var wasNotSent = e is RemotingConnectException or ExecutionRejectedException;
-            await FailedAsync(message, state, new(queue.BrokerName, address, null, e.Message) { MayBeStored = !wasNotSent }, e, wasNotSent,
-                cancellationToken).ConfigureAwait(false);
+            await _attempts.UnacknowledgedAsync(message, result, state, cancellationToken).ConfigureAwait(false);
+            unsafeResult = result;
         }
 
-        return null;
+        // Observers learn where the message is stored.
+        if (unsafeResult is not null) return unsafeResult;
+        var ranOutOfTime = !isFinal && state.Counted <= options.MaxRetries;
+        throw new RocketMQSendException(message.Topic, state.History, ranOutOfTime, state.Took, state.LastError);
     }
 
-    private TimeSpan LimitOf(SendState state) => state.Within(client.Connection.Options.RequestTimeout);
-
-    /// <exception cref="RocketMQResponseException">Other brokers would refuse the message too.</exception>
-    private async ValueTask RefusedAsync(
-        OutgoingMessage message, MessageQueue queue, string address, SendAnswer answer, SendState state,
-        CancellationToken cancellationToken)
+    /// <summary>Removes the namespace.</summary>
+    /// <exception cref="RocketMQSendException">The send needs an acknowledgement, and the result has none.</exception>
+    private SendResult ForCaller(SendResult stored, OutgoingMessage message, SendState state)
     {
-        var (code, remark) = SendCodes.ShowNoMaster(answer.Code, answer.Remark)
-            ? (ResponseCode.ServiceNotAvailable, "the proxy knows no master of the broker group")
-            : (answer.Code, answer.Remark);
-        var refused = new RocketMQResponseException(address, message.Code, code, remark) { IsStoredBefore = state.MayBeStored };
-        if (!SendCodes.Retried.Contains(code))
-        {
-            state.Trace(refused, queue.BrokerName, address);
-            throw refused;
-        }
-
-        _failures.Failed(queue, refused);
-        var waits = RefusedCodes.AreAboutReplicas(code, remark)
-            ? await _failures.CountsReplicasFirstAsync(queue, LimitOf(state), cancellationToken).ConfigureAwait(false)
-            : SendCodes.AskToWait(code, remark);
-        var refusal = new SendAttempt(queue.BrokerName, address, code, remark ?? "no reason given")
-        {
-            MayBeStored = !waits && !SendCodes.ProveNotStored(code, remark),
-        };
-        await FailedAsync(message, state, refusal, refused, waits, cancellationToken).ConfigureAwait(false);
+        if (!stored.IsAcknowledged && DemandsAcknowledgement(state))
+            throw new RocketMQSendException(message.Topic, state.History, ranOutOfTime: false, state.Took);
+        return stored.Without(options.Namespace);
     }
 
-    private ValueTask<SendAnswer> RequestThroughBrokerPipelineAsync(
-        string address,
-        OutgoingMessage message,
-        MessageQueue queue,
-        bool isCombined,
-        TimeSpan limit,
-        CallPatience silenceLimit,
-        CancellationToken cancellationToken
-    ) =>
-        options.BrokerPipeline is { } pipelines
-            // Without a closure, which sends without a pipeline would allocate too.
-            ? pipelines(queue.BrokerName).ExecuteAsync(
-                static (ask, token) =>
-                    ask._combiner.AskAsync(ask.address, ask.message, ask.queue, ask.isCombined, ask.limit, ask.silenceLimit, token),
-                (_combiner, address, message, queue, isCombined, limit, silenceLimit),
-                cancellationToken)
-            : _combiner.AskAsync(address, message, queue, isCombined, limit, silenceLimit, cancellationToken);
+    private bool DemandsAcknowledgement(SendState state) => state.Kind switch
+    {
+        // The reply proves the delivery.
+        SendKind.Request => false,
+        // A commit must not stand for a message that can be lost.
+        SendKind.Transaction => true,
+        _ => options.ThrowIfUnacknowledged,
+    };
 
     /// <summary>Whether the send can leave a silent node. Behind a proxy all brokers have one address, so it can't.</summary>
     private bool HasAlternative(RoutedQueues queues, MessageQueue queue, SendState state)
@@ -384,58 +291,6 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         }
 
         return false;
-    }
-
-    /// <summary>Avoids a broker that has lost its slave, and queries the route, because another broker may have regained one.</summary>
-    private void AvoidBroker(OutgoingMessage message, MessageQueue queue)
-    {
-        Faults.Failed(queue.BrokerName);
-        _ = RefreshAsync();
-
-        async Task RefreshAsync()
-        {
-            try
-            {
-                await client.Routes.RefreshAsync(message.Topic, CancellationToken.None).ConfigureAwait(false);
-            }
-            catch (Exception e) when (Failures.IsCluster(e) || e is ObjectDisposedException)
-            {
-                // The known route stays in use.
-            }
-        }
-    }
-
-    /// <summary>Records a failed attempt and queries the route, because the broker may have stopped or lost the master role.</summary>
-    /// <param name="message">The message to send.</param>
-    /// <param name="state">The state of the send.</param>
-    /// <param name="waits">True: no broker stored the message, and one may soon accept it. Such attempts don't count, so that
-    /// the send survives an election, a restart or an overload.</param>
-    private async ValueTask FailedAsync(
-        OutgoingMessage message,
-        SendState state,
-        SendAttempt attempt,
-        Exception? error,
-        bool waits,
-        CancellationToken cancellationToken
-    )
-    {
-        if (!waits || options.MaxRetries == 0 || _ending) state.Counted++;
-        state.Note(attempt, error);
-        state.LastError = error;
-        if (attempt.Code is not { } code || !SendCodes.OfTopic.Contains(code)) Faults.Failed(attempt.BrokerName);
-        Log.SendRetried(logger, message.Topic, attempt.BrokerName, attempt.Reason);
-        if (state.Left is var left && left <= TimeSpan.Zero) return;
-        try
-        {
-            await Failures
-                .Observed(client.Routes.RefreshAsync(message.Topic, cancellationToken).AsTask())
-                .WaitAsync(left, _time, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is TimeoutException or RocketMQException)
-        {
-            // The known route stays in use.
-        }
     }
 
     private ValueTask<RoutedQueues> QueuesAsync(OutgoingMessage message, SendState state, CancellationToken cancellationToken)
@@ -467,7 +322,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             catch (RocketMQNameServersUnavailableException e)
             {
                 state.Trace(e);
-                if (options.MaxRetries == 0 || _ending) throw;
+                if (options.MaxRetries == 0 || _attempts.IsEnding) throw;
                 unavailable = e;
                 // The send waits for name servers like for absent brokers.
                 if (!await state.PauseAsync(default, cancellationToken).ConfigureAwait(false)) throw;

@@ -41,6 +41,7 @@ internal abstract class QueueChoice
     private sealed class TurnChoice : QueueChoice
     {
         private const int Best = 3;
+        private const int Worst = -1;
 
         public override bool IsFree => true;
 
@@ -52,7 +53,7 @@ internal abstract class QueueChoice
             if (Rank(next) == Best) return next;
 
             // Selects randomly among the best queues, because the next one in order would receive all messages of the avoided queues.
-            var (best, count) = (0, 0);
+            var (best, count) = (Worst, 0);
             foreach (var queue in writable)
             {
                 var rank = Rank(queue);
@@ -66,6 +67,7 @@ internal abstract class QueueChoice
             int Rank(MessageQueue queue) => (Contains(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
             {
                 (false, true) => Best,
+                (true, _) when SendAttempt.AnyUnacknowledged(tried, queue.BrokerName) => Worst,
                 // The broker failed in this send and has answered since.
                 (true, true) => 1,
                 _ => 0,

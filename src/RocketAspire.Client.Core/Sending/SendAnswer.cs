@@ -24,7 +24,10 @@ internal readonly struct SendAnswer
     public ExtFields Fields => _whole.Response.ExtFields;
 
     /// <summary>The broker has stored the message, safely or not.</summary>
-    public bool IsStored => StatusOf(Code) is not null;
+    public bool IsStored => Status is not null;
+
+    /// <summary>Null when the broker didn't store the message.</summary>
+    public SendStatus? Status => StatusOf(Code);
 
     /// <param name="answer">The broker's response.</param>
     /// <param name="queue">The queue that the request named.</param>

@@ -164,7 +164,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         }
         catch (Exception e)
         {
-            Log.LocalTransactionFailed(_logger, check.Half.MessageId, e);
+            Log.CheckerFailed(_logger, check.Half.MessageId, e);
         }
 
         if (state == TransactionState.Rollback && isYoung) state = TransactionState.Unknown;

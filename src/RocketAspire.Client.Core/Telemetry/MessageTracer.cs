@@ -214,6 +214,7 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
             DisableTracing = true,
             DisableMetrics = true,
             SendTimeout = SendLimit,
+            ThrowIfUnacknowledged = false,
             StopGrace = TimeSpan.FromSeconds(1),
         };
         var producer = await RocketMQProducer.StartAsync(options).ConfigureAwait(false);

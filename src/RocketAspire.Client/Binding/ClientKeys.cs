@@ -36,6 +36,8 @@ internal sealed class ClientKeys
         OnlyInCode = [.. others[false]];
     }
 
+    public static IEnumerable<PropertyInfo> AllSettings => [.. Producer.Settings, .. Consumer.Settings, .. Receiver.Settings];
+
     /// <summary>What .NET's binder reads into the settings. An invalid value fails the client.</summary>
     public IReadOnlyList<PropertyInfo> Settings { get; }
 

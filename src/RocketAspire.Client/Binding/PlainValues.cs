@@ -46,6 +46,32 @@ internal static class PlainValues
         return parse(text) is { } value ? (value, WhyAbsurd(option.Name, value, text)) : (null, advice);
     }
 
+    /// <summary>Runs .NET's binder, whose own error names no allowed form.</summary>
+    /// <exception cref="InvalidOperationException">A value of the section is invalid.</exception>
+    public static void Bind(IConfigurationSection section, IEnumerable<PropertyInfo> settings, Action bind)
+    {
+        try
+        {
+            bind();
+        }
+        catch (InvalidOperationException e) when (WhyUnreadable(section, settings, e.Message) is { } problem)
+        {
+            throw new InvalidOperationException(problem);
+        }
+    }
+
+    private static string? WhyUnreadable(IConfigurationSection section, IEnumerable<PropertyInfo> settings, string error)
+    {
+        foreach (var setting in settings.Where(IsPlain))
+        {
+            var key = section.GetSection(setting.Name);
+            var isMeant = error.Contains($"'{key.Path}'", StringComparison.OrdinalIgnoreCase);
+            if (isMeant && Read(key, setting) is (null, { } advice)) return $"{key.Path} is invalid: {advice}";
+        }
+
+        return null;
+    }
+
     private static Type TypeOf(PropertyInfo option) => Nullable.GetUnderlyingType(option.PropertyType) ?? option.PropertyType;
 
     private static bool IsList(PropertyInfo option) =>

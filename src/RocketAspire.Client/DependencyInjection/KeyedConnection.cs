@@ -16,6 +16,7 @@ internal static class KeyedConnection
         settings.SecretKey = values.GetValueOrDefault(ConnectionKeys.SecretKey) ?? settings.SecretKey;
         if (ConnectionKeys.IsTrue(values, ConnectionKeys.UseTls)) settings.UseTls = true;
         if (ConnectionKeys.IsTrue(values, ConnectionKeys.TlsTrustAny)) settings.TlsTrustAny = true;
+        if (values.ContainsKey(ConnectionKeys.TlsCheckName)) settings.TlsCheckName = !ConnectionKeys.SkipsName(values);
         settings.TlsTrustCertPath = values.GetValueOrDefault(ConnectionKeys.TlsTrustCertPath) ?? settings.TlsTrustCertPath;
         // Behind a proxy, a restarted producer gets the checks of its open transactions only for the topics that it names.
         if (settings is RocketMQProducerSettings producer && values.TryGetValue(ConnectionKeys.Topic, out var topic)

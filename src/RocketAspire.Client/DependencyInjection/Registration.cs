@@ -24,14 +24,14 @@ internal static class Registration
         settings.ConfigurationHint =
             $"set the connection string ConnectionStrings:{name}, or ConnectionString in {Section} or {Section}:{name}";
         var section = configuration.GetSection(Section);
-        bind(section, settings);
+        PlainValues.Bind(section, ClientKeys.AllSettings, () => bind(section, settings));
         var named = section.GetSection(name);
         // Binding appends to lists, but the named section must replace them.
         if (settings is IGroupSettings consumer && named.GetSection(nameof(IGroupSettings.Subscriptions)).Exists())
             consumer.Subscriptions.Clear();
         if (settings is RocketMQProducerSettings producer && named.GetSection(nameof(RocketMQProducerSettings.TransactionTopics)).Exists())
             producer.TransactionTopics.Clear();
-        bind(named, settings);
+        PlainValues.Bind(named, ClientKeys.AllSettings, () => bind(named, settings));
         if (configuration.GetConnectionString(name) is { Length: > 0 } connectionString) settings.ConnectionString = connectionString;
         settings.OtherNames = [.. configuration.GetSection("ConnectionStrings").GetChildren().Select(static other => other.Key)];
         settings.Assigned.Clear();

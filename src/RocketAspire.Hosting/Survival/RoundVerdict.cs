@@ -7,7 +7,7 @@ namespace RocketAspire.Hosting.Survival;
 internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(string Topic, long Count)> topics, TimeSpan waited)
 {
     private const string SafeSend =
-        "Accept an order only after an awaited send with ThrowIfUnacknowledged, or save its message in an outbox with the order.";
+        "Accept an order only after an awaited send has returned, or save its message in an outbox with the order.";
 
     private const string HandleOnce =
         "A message can arrive twice, and a handler that runs twice sends its follow-up under two message ids. "
@@ -170,7 +170,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
             "The brokers had their messages. A handler must finish its work before it returns Success, and must not swallow a failed send.",
         OrderMoment.DuringOutage => "No broker had their messages: a send failed unnoticed, or waited in memory. " + SafeSend,
         OrderMoment.WithoutSlaves =>
-            "No broker acknowledged their messages: a send was one-way, or IsAcknowledged was ignored. " + SafeSend,
+            "No broker acknowledged their messages: a send was one-way, or its exception or IsAcknowledged was ignored. " + SafeSend,
         _ when IsHealthyRound => "No fault has run yet. Check that place passes the id on, and that countEffects looks for the same id.",
         _ => "The cluster is healthy again. Look for a sender or consumer in the background that has ended at the fault.",
     };

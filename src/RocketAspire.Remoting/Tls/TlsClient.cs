@@ -1,8 +1,6 @@
-using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Remoting.Tls;
@@ -13,38 +11,28 @@ public sealed class TlsClient
     private readonly SslStreamCertificateContext? _certificate;
     private readonly X509Certificate2Collection? _roots;
     private readonly TlsIdentity _identity;
-    private readonly WrongName _wrongName;
-    private readonly ConcurrentDictionary<string, bool> _warnedHosts = new(StringComparer.Ordinal);
+    private readonly bool _checksName;
 
-    private TlsClient(TlsIdentity identity, WrongName wrongName = WrongName.Ignore)
+    private TlsClient(TlsIdentity identity, bool checksName = false)
     {
-        (_identity, _wrongName) = (identity, wrongName);
+        (_identity, _checksName) = (identity, checksName);
         _certificate = TlsCertificates.Load(identity);
         _roots = identity.Authenticate ? TlsCertificates.LoadRoots(identity.TrustCertPath) : null;
-    }
-
-    private enum WrongName
-    {
-        Ignore,
-        Warn,
-        Refuse,
     }
 
     /// <summary>Accepts every certificate: the traffic is encrypted, but the server isn't authenticated.</summary>
     public static TlsClient TrustingAll { get; } = new(new TlsIdentity(null, null, null, Authenticate: false, null));
 
-    /// <summary>Accepts a server whose certificate chains to a known root.</summary>
-    /// <param name="trustCertPath">A PEM file with the roots. A certificate for another host then causes only a warning, so prefer
-    /// <see cref="CheckingName"/>. Null: the system's roots, and the certificate must name the host.</param>
+    /// <summary>Accepts a server whose certificate chains to a known root, whatever host it names.</summary>
+    /// <param name="trustCertPath">A PEM file with roots that sign only for this cluster; null: the system's roots.</param>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
-    public static TlsClient Checking(string? trustCertPath) =>
-        trustCertPath is null ? CheckingName(null) : new(new(null, null, null, Authenticate: true, trustCertPath), WrongName.Warn);
+    public static TlsClient CheckingRoots(string? trustCertPath) => new(new(null, null, null, Authenticate: true, trustCertPath));
 
     /// <summary>Accepts a server whose certificate chains to a known root and names the host or IP address of the connection.</summary>
     /// <param name="trustCertPath">A PEM file with the roots; null: the system's roots.</param>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
     public static TlsClient CheckingName(string? trustCertPath) =>
-        new(new(null, null, null, Authenticate: true, trustCertPath), WrongName.Refuse);
+        new(new(null, null, null, Authenticate: true, trustCertPath), checksName: true);
 
     /// <summary>Null when the settings say plain.</summary>
     /// <exception cref="InvalidDataException">A certificate can't be used; one line that names the file.</exception>
@@ -61,10 +49,10 @@ public sealed class TlsClient
     {
         ArgumentException.ThrowIfNullOrEmpty(certPath);
         ArgumentException.ThrowIfNullOrEmpty(keyPath);
-        return new(_identity with { CertPath = certPath, KeyPath = keyPath }, _wrongName);
+        return new(_identity with { CertPath = certPath, KeyPath = keyPath }, _checksName);
     }
 
-    internal async ValueTask<Stream> ConnectAsync(Stream stream, string host, ILogger logger, CancellationToken cancellationToken)
+    internal async ValueTask<Stream> ConnectAsync(Stream stream, string host, CancellationToken cancellationToken)
     {
         var secured = new SslStream(stream, leaveInnerStreamOpen: false);
         try
@@ -75,7 +63,7 @@ public sealed class TlsClient
                     {
                         TargetHost = host,
                         ClientCertificateContext = _certificate,
-                        RemoteCertificateValidationCallback = (_, shown, chain, errors) => Accepts(host, shown, chain, errors, logger),
+                        RemoteCertificateValidationCallback = (_, shown, chain, errors) => Accepts(host, shown, chain, errors),
                     },
                     cancellationToken
                 )
@@ -90,14 +78,13 @@ public sealed class TlsClient
     }
 
     /// <exception cref="AuthenticationException">The name is wrong. The handshake's own exception wouldn't say so.</exception>
-    private bool Accepts(string host, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors, ILogger logger)
+    private bool Accepts(string host, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         if (!_identity.Authenticate) return true;
         if (!TlsCertificates.IsTrusted(shown, chain, errors, _roots)) return false;
-        if (!errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return true;
-        if (_wrongName == WrongName.Refuse)
-            throw new AuthenticationException($"the certificate {shown!.Subject} doesn't name {host}: add it as an alternative name");
-        if (_wrongName == WrongName.Warn && _warnedHosts.TryAdd(host, true)) Log.CertificateOfAnotherHost(logger, shown!.Subject, host);
-        return true;
+        var isNameWrong = _checksName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+        if (!isNameWrong) return true;
+        throw new AuthenticationException($"the certificate {shown!.Subject} doesn't name {host}: add it as an alternative name. "
+            + "If the node's address changes, trust a root that signs only for this cluster, and set TlsCheckName to false");
     }
 }

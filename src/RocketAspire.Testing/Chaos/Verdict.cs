@@ -38,7 +38,7 @@ internal static class Verdict
         if (faults.Exists(static one => one.Planned.Kind == FaultKind.FailedCommit))
             lines.Add("Any commit can fail, as in a deadlock. To test without this fault, set Faults = ~RocketMQFaults.FailedCommit.");
         if (faults.Exists(static one => one.Planned.Kind == FaultKind.UnacknowledgedSend))
-            lines.Add("A send can return without an acknowledgement. Set ThrowIfUnacknowledged, check IsAcknowledged, or use an outbox.");
+            lines.Add("An unacknowledged send must fail its caller. Leave ThrowIfUnacknowledged on and pass its exception on.");
         if (!isReliable)
             lines.Add("These faults fail only in some runs, so the bug also needs a race in the service. Run that test several times.");
         return new(string.Join(Environment.NewLine, lines), failure)

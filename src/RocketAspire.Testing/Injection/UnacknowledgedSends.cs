@@ -34,7 +34,7 @@ internal sealed class UnacknowledgedSends(FaultPlan plan)
         foreach (var ((_, message), fault) in sent.Zip(faults))
         {
             if (fault is null) plan.Ledger.Note(message, "the send isn't acknowledged, and it is lost with another message of its request");
-            else plan.Fire(fault, "the broker answers SlaveNotAvailable, so IsAcknowledged is false, and then loses it");
+            else plan.Fire(fault, "the broker answers SlaveNotAvailable, and then loses it");
         }
 
         var answer = request.CreateResponse(ResponseCode.SlaveNotAvailable);

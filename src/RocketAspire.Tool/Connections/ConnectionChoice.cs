@@ -151,7 +151,7 @@ internal sealed record ConnectionChoice
     {
         try
         {
-            return trustedRoots is null ? TlsClient.TrustingAll : TlsClient.Checking(trustedRoots);
+            return trustedRoots is null ? TlsClient.TrustingAll : TlsClient.CheckingRoots(trustedRoots);
         }
         catch (InvalidDataException e)
         {

@@ -63,6 +63,8 @@ internal sealed class Workload(string nameServers, CancellationToken ct) : IAsyn
     {
         _producer = await RocketMQProducer.StartAsync(new()
         {
+            // The table shows what each broker answers.
+            ThrowIfUnacknowledged = false,
             NameServers = nameServers,
             Group = "shop",
             TransactionTopics = [EventsTopic],

@@ -216,6 +216,8 @@ public sealed class LiteTopicTests
         Assert.Contains("client-1", System.Text.Encoding.UTF8.GetString(topic["subscriber"].RawBytes));
         var reader = await AskAsync(RequestCode.GetLiteClientInfo, ("clientId", "client-1"), ("group", Group), ("parentTopic", Topic));
         Assert.Equal(["anna"], reader["liteTopicSet"].AsStrings());
+        var stranger = await AskAsync(RequestCode.GetLiteClientInfo, ("clientId", "client-2"), ("group", Group), ("parentTopic", Topic));
+        Assert.Equal(-1, stranger["liteTopicCount"].AsInt32());
         var group = await AskAsync(RequestCode.GetLiteGroupInfo, ("group", Group), ("topK", "10"));
         Assert.Equal(2, group["totalLagCount"].AsInt32());
         Assert.Equal(2, (await AskAsync(RequestCode.GetBrokerLiteInfo))["currentLmqNum"].AsInt32());

@@ -114,26 +114,39 @@ public sealed class ConfigurationTests : IAsyncLifetime
         Assert.Single(Warnings);
     }
 
-    [Fact]
-    public async Task The_configuration_can_make_unacknowledged_sends_throw()
+    [Theory]
+    [InlineData("RequestTimeout=5s", "RequestTimeout is invalid: write a time as hours:minutes:seconds")]
+    [InlineData("rocketmq:ConsumeFromWhere=CONSUME_FROM_FIRST_OFFSET", "FirstOffset")]
+    [InlineData("UseTls=yes", "UseTls is invalid: write true or false")]
+    public void An_invalid_setting_is_refused_with_the_allowed_forms(string key, string advice)
     {
-        Set("ThrowIfUnacknowledged=true");
+        Set(key);
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => Builder.AddRocketMQReceiver("rocketmq"));
+
+        Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_configuration_can_make_unacknowledged_sends_return()
+    {
+        Set("ThrowIfUnacknowledged=false");
         Builder.AddRocketMQProducer("rocketmq");
         await _app.StartAsync();
 
-        Assert.True(OptionsOf(_app.Producer).ThrowIfUnacknowledged);
+        Assert.False(OptionsOf(_app.Producer).ThrowIfUnacknowledged);
         Assert.Empty(Warnings);
     }
 
     [Fact]
     public async Task Code_wins_also_with_the_default_and_no_key_makes_two_calls_contradict_each_other()
     {
-        Set("CombineSends=false", "MaxInFlight=10", "RetryWhenNotSafe=true");
+        Set("CombineSends=false", "MaxInFlight=10", "LatencyFaultTolerance=false");
         Builder.AddRocketMQProducer("rocketmq", null, static (_, options) => options with { CombineSends = true, MaxInFlight = 4096 });
         Builder.AddRocketMQProducer("rocketmq", null, static (_, options) => options with { MaxInFlight = 100 });
         await _app.StartAsync();
 
-        Assert.True(OptionsOf(_app.Producer) is { CombineSends: true, MaxInFlight: 100, RetryWhenNotSafe: true });
+        Assert.True(OptionsOf(_app.Producer) is { CombineSends: true, MaxInFlight: 100, LatencyFaultTolerance: false });
         Assert.True(_app.Logs.Contains("CombineSends is overridden") && !_app.Logs.Contains("CombineSends applies"));
         Assert.Empty(Warnings);
     }

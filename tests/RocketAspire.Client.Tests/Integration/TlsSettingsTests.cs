@@ -16,7 +16,7 @@ public sealed class TlsSettingsTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_client_presents_its_certificate_and_warns_of_a_wrong_name_or_refuses_it()
+    public async Task The_client_presents_its_certificate_and_refuses_a_wrong_name_by_default()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         using var folder = new TemporaryFolder();
@@ -29,20 +29,22 @@ public sealed class TlsSettingsTests
             [new(IPAddress.Loopback, 0)], new([], NullLogger.Instance), new() { Tls = tls }, NullLoggerFactory.Instance, Ct);
         await using var clients = new SharedClients(logs);
 
-        await AskAsync("localhost", checkName: true);
+        await AskAsync("localhost");
+        await AskAsync("127.0.0.1", skipsName: true);
         Assert.Empty(logs.Warnings);
-        await AskAsync("127.0.0.1", checkName: false);
-        Assert.Contains("doesn't name 127.0.0.1", Assert.Single(logs.Warnings), StringComparison.Ordinal);
-        var wrong = await Assert.ThrowsAsync<RemotingConnectException>(() => AskAsync("127.0.0.1", checkName: true));
+        var wrong = await Assert.ThrowsAsync<RemotingConnectException>(() => AskAsync("127.0.0.1"));
         Assert.Contains("doesn't name 127.0.0.1", wrong.Message, StringComparison.Ordinal);
-        var anonymous = await Record.ExceptionAsync(() => AskAsync("localhost", checkName: true, presents: false));
+        var anonymous = await Record.ExceptionAsync(() => AskAsync("localhost", presents: false));
         Assert.True(anonymous is RemotingConnectException or RemotingSendException, $"{anonymous}");
 
-        async Task AskAsync(string host, bool checkName, bool presents = true)
+        async Task AskAsync(string host, bool skipsName = false, bool presents = true)
         {
             var address = $"{host}:{server.BoundEndpoints[0].Port}";
-            var settings =
-                new RocketMQClientSettings { ConnectionString = address, UseTls = true, TlsTrustCertPath = cert, TlsCheckName = checkName };
+            var settings = new RocketMQClientSettings
+            {
+                ConnectionString = $"NameServers={address};UseTls=true;TlsTrustCertPath={cert}" + (skipsName ? ";TlsCheckName=false" : ""),
+            };
+            KeyedConnection.Apply(settings);
             if (presents) (settings.TlsCertPath, settings.TlsKeyPath) = (cert, key);
             await clients.Get(settings).Connection.AskAsync(address, RemotingCommand.CreateRequest(1), Ct, Eventually.Limit);
         }

@@ -172,10 +172,14 @@ internal sealed class BrokerContent(int queues)
         if (properties.Length > short.MaxValue) return request.CreateResponse(ResponseCode.MessageIllegal, "the properties are too long");
         var isDead = PopTopics.IsRetry(header.Topic) && header.ReconsumeTimes > header.MaxReconsumeTimes;
         var topic = isDead ? TopicNames.Dlq(header.Topic[TopicNames.RetryPrefix.Length..]) : header.Topic;
-        var stored = Append(topic, header.QueueId, request.Body.ToArray(), properties, header.ReconsumeTimes ?? 0);
+        // A rolled back record gets no place in a queue.
+        var stored = header.SysFlag == MessageSysFlag.TransactionRollback
+            ? null
+            : Append(topic, header.QueueId, request.Body.ToArray(), properties, header.ReconsumeTimes ?? 0);
         var answer = request.CreateResponse(ResponseCode.Success);
-        var id = Protocol.Messages.MessageId.Create(Host, stored.PhysicalOffset);
-        new SendMessageResponseHeader { MsgId = id, QueueId = header.QueueId, QueueOffset = stored.QueueOffset }.AddTo(answer.ExtFields);
+        var id = Protocol.Messages.MessageId.Create(Host, stored?.PhysicalOffset ?? 0);
+        new SendMessageResponseHeader { MsgId = id, QueueId = header.QueueId, QueueOffset = stored?.QueueOffset ?? 0 }
+            .AddTo(answer.ExtFields);
         return answer;
     }
 

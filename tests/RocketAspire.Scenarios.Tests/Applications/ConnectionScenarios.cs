@@ -82,13 +82,13 @@ internal static class ConnectionScenarios
     {
         Scenario.Require(scenario.Cluster.Certificate is not null, "the cluster's certificate is unknown");
         var topic = await scenario.TopicAsync();
-        var producer = await scenario.ProducerAsync(options => options with { Tls = TlsClient.Checking(scenario.Cluster.Certificate) });
+        var producer = await scenario.ProducerAsync(options => options with { Tls = TlsClient.CheckingName(scenario.Cluster.Certificate) });
         return await RefusalAsync(async () => await producer.GetQueuesAsync(topic, scenario.Ct));
     }
 
     [Scenario(Setup.Switched)]
     public static Task<string> TLS_checks_the_certificate_of_the_cluster(Scenario scenario) =>
-        RoundTripAsync(scenario, options => options with { Tls = TlsClient.Checking(scenario.Cluster.Certificate) });
+        RoundTripAsync(scenario, options => options with { Tls = TlsClient.CheckingName(scenario.Cluster.Certificate) });
 
     [Scenario]
     public static async Task<string> A_producer_and_a_consumer_share_a_client(Scenario scenario)

@@ -103,8 +103,6 @@ internal static class SendScenarios
         {
             MaxInFlight = 8,
             MaxInFlightBytes = 12,
-            RetryWhenNotSafe = true,
-            ThrowIfUnacknowledged = true,
             SendPipeline = Counting(() => Interlocked.Increment(ref sends)),
             BrokerPipeline = _ => Counting(() => Interlocked.Increment(ref attempts)),
             Interceptors = [new Stamp()],

@@ -21,6 +21,21 @@ internal static class TransactionScenarios
         Assert.Equal(("kept", "a"), (Wire.Text(message), Wire.Property(message, MessageProperties.Tags)));
     }
 
+    /// <summary>A producer learns in this way whether a broker acknowledges again.</summary>
+    [Scenario(DirectOnly = true)]
+    public static async Task A_record_with_the_flag_of_a_rollback_is_acknowledged_and_takes_no_offset(Scenario scenario)
+    {
+        var topic = await scenario.TopicAsync();
+        var header = Wire.SendHeader(topic, Wire.Properties(("WAIT", "true")), "producers");
+
+        var answer = await scenario.SendFrameAsync(header with { SysFlag = MessageSysFlag.TransactionRollback }, Wire.Bytes("probe"));
+        await scenario.SendFrameAsync(header, Wire.Bytes("order"));
+
+        Assert.Equal(ResponseCode.Success, answer.Code);
+        var message = Assert.Single(await scenario.PulledAsync(topic, 1));
+        Assert.Equal(("order", 0), (Wire.Text(message), message.QueueOffset));
+    }
+
     [Scenario(DirectOnly = true)]
     public static async Task A_half_message_without_an_end_is_asked_about(Scenario scenario)
     {
