@@ -43,6 +43,28 @@ internal static class DeadLetterOps
         return total - resent;
     }
 
+    /// <summary>The groups beside <paramref name="group"/> that receive its dead letters if these go through their topics.</summary>
+    public static async Task<List<string>> OtherGroupsAsync(OperationContext call, string group)
+    {
+        var queues = await QueuesAsync(call, group).ConfigureAwait(false);
+        var topics = await OldestFirstAsync(call, group, queues).Select(static one => new StoredMessage(one.Record).OriginalTopic)
+            .ToHashSetAsync(cancellationToken: call.Token).ConfigureAwait(false);
+        return await OtherGroupsAsync(call, group, topics).ConfigureAwait(false);
+    }
+
+    /// <summary>The groups beside <paramref name="group"/> that consume one of the topics.</summary>
+    public static async Task<List<string>> OtherGroupsAsync(OperationContext call, string group, IEnumerable<string> topics)
+    {
+        SortedSet<string> others = new(StringComparer.Ordinal);
+        foreach (var topic in topics)
+        {
+            if (await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false) is null) continue;
+            others.UnionWith(await call.Admin.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false));
+        }
+
+        return [.. others.Except([group, GroupNames.Tools])];
+    }
+
     /// <summary>Whether any program has resent this message as a dead letter.</summary>
     public static async Task<bool> WasResentAsync(OperationContext call, StoredMessage letter)
     {
@@ -52,7 +74,7 @@ internal static class DeadLetterOps
         {
             // A message doesn't name its broker group, so the one that has it at this offset is its own.
             var same = await ReadAsync(call, group, queue with { Next = offset }).FirstOrDefaultAsync(call.Token).ConfigureAwait(false);
-            if (same is not null && ResentCopies.IdOf(same) == ResentCopies.IdOf(letter)) return true;
+            if (same is not null && ResentCopies.MarkOf(same) == ResentCopies.MarkOf(letter)) return true;
         }
 
         return await new ResentCopies(call).HasAsync(letter).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
@@ -52,7 +53,7 @@ internal static class MessageOps
         }
     }
 
-    /// <summary>Sends a copy with a new id to the message's original topic, or hands the message to one group again.</summary>
+    /// <summary>Sends a copy to the message's original topic, or hands the message to one group again.</summary>
     /// <remarks>The preview lists the groups that would receive it, with the state of the original where that is known.</remarks>
     public static async Task<PlannedChange<IEnumerable<(string Group, TrackState? State)>, SendResult>> ResendAsync(
         OperationContext call, StoredMessage message, string? group)
@@ -76,6 +77,10 @@ internal static class MessageOps
     }
 
     /// <summary>Plans a copy in the message's original topic or in a retry topic.</summary>
+    /// <remarks>
+    /// The copy of a dead letter keeps its id, so that the inboxes of groups that have handled the message skip it. Other copies get a new
+    /// id, because they are meant to be handled again.
+    /// </remarks>
     /// <param name="isFirst">The copy marks a dead letter as resent.</param>
     public static Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendCopyAsync(
         OperationContext call, StoredMessage message, string topic, bool isFirst, RecentRoutes? routes = null)
@@ -90,14 +95,9 @@ internal static class MessageOps
         // Clients read the original topic of a retry from this property.
         if (topic != message.OriginalTopic) properties[MessageProperties.RetryTopic] = message.OriginalTopic;
         if (message.Received.Property(ClientTelemetry.TraceParent) is { } trace) properties[ClientTelemetry.TraceParent] = trace;
-        copy = copy with
-        {
-            Priority = null,
-            LiteTopic = null,
-            Properties = properties,
-            MessageId = isFirst ? ResentCopies.IdOf(message)
-            : null
-        };
+        if (isFirst) properties[SystemProperties.ResentLetter] = ResentCopies.MarkOf(message);
+        var id = message.DeadLetterGroup is null ? null : message.Id;
+        copy = copy with { Priority = null, LiteTopic = null, Properties = properties, MessageId = id };
         return SendAsync(call, copy, message.IsCompressed, routes);
     }
 

@@ -5,7 +5,7 @@ using RocketAspire.Operations.Reading;
 namespace RocketAspire.Operations;
 
 /// <summary>
-/// The ids that one retry topic of one master has stored since a time. Reading them in batches is cheaper than a search for each letter.
+/// The ids and marks that one retry topic of one master has stored since a time. Reading them is cheaper than a search for each letter.
 /// </summary>
 /// <remarks>Each letter still needs a search of its original topic on each master, a send, and a reading of the copy.</remarks>
 /// <param name="most">With more messages than these, the searches are cheaper.</param>
@@ -21,7 +21,7 @@ internal sealed class RecentRetries(OperationContext call, string master, string
     private long _count;
     private bool _isComplete = true;
 
-    /// <summary>False only when the topic has certainly stored no message with this id after that time.</summary>
+    /// <summary>False only when the topic has certainly stored no message with this id or mark after that time.</summary>
     public async Task<bool> MayHaveAsync(string id, long afterMs)
     {
         var isFresh = _readAt is { } readAt && Stopwatch.GetElapsedTime(readAt) < Age;
@@ -61,12 +61,12 @@ internal sealed class RecentRetries(OperationContext call, string master, string
         var unread = queue.From(next);
         _count += unread.Count;
         if (_count > most) return false;
-        var messages = await _reader.PullAsync(unread, static one => (new StoredMessage(one).Id, one.StoreTimestamp, one.QueueOffset))
+        var messages = await _reader.PullAsync(unread, static one => (ResentCopies.NamesOf(one), one.StoreTimestamp, one.QueueOffset))
             .ConfigureAwait(false);
         next = unread.First;
-        foreach (var (id, storedMs, offset) in messages)
+        foreach (var (names, storedMs, offset) in messages)
         {
-            _lastStoredMs[id] = Math.Max(storedMs, _lastStoredMs.GetValueOrDefault(id));
+            foreach (var name in names) _lastStoredMs[name] = Math.Max(storedMs, _lastStoredMs.GetValueOrDefault(name));
             next = offset + 1;
         }
 

@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Client;
+using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
 /// <summary>
-/// Tells whether a dead letter was resent, by the tool, the console or the dashboard. Brokers can't mark a message, so the copy is the
-/// mark: its id follows from the letter, and the brokers' index finds it. A copy is younger than its letter, and so outlasts it.
+/// Tells whether a dead letter was resent, by the tool, the console or the dashboard. Brokers can't mark a message, so the copy has the
+/// mark, and the brokers' index finds the copy by the letter's id. A copy is younger than its letter, and so outlasts it.
 /// </summary>
 /// <remarks>
 /// Tool, console and dashboard need one answer without a topic or a store of their own, also after a kill. Without the index or the
@@ -38,32 +39,43 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
     /// <summary>Sends that use these routes avoid the brokers that a search couldn't reach.</summary>
     public RecentRoutes Routes { get; } = new(call);
 
-    /// <summary>The id of the letter's first copy. The zeros stand for the time, from which Java's tools begin their search.</summary>
-    public static string IdOf(StoredMessage letter)
+    /// <summary>Tells the letter from later ones with the same id. Up to version 0.5.0, a copy had this value as its id.</summary>
+    public static string MarkOf(StoredMessage letter)
     {
         var place = $"{letter.Record.Topic} {letter.Id} {letter.Record.PhysicalOffset} {letter.Record.StoreTimestamp}";
         var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(place)));
         return $"{hash[..20]}00000000{hash[20..24]}";
     }
 
+    /// <summary>The record's id, and its mark if it has one.</summary>
+    public static string[] NamesOf(MessageRecord record)
+    {
+        var message = new StoredMessage(record);
+        return message.Received.Property(SystemProperties.ResentLetter) is { } mark ? [message.Id, mark] : [message.Id];
+    }
+
     /// <summary>Whether the letter's group has received it again. False also when the brokers don't tell.</summary>
     public async Task<bool> HasAsync(StoredMessage letter)
     {
         if (letter.DeadLetterGroup is not { } group) return false;
-        var (topic, id) = (letter.OriginalTopic, IdOf(letter));
+        var (topic, mark) = (letter.OriginalTopic, MarkOf(letter));
         var (retry, diedMs) = (TopicNames.Retry(group), letter.Record.StoreTimestamp);
         var masters = await MastersAsync(topic).ConfigureAwait(false);
         var retryMasters = await MastersAsync(retry).ConfigureAwait(false);
-        List<Task<bool>> searches =
-        [
+        List<Task<bool>> searches = [];
+        foreach (var id in (string[])[letter.Id, mark])
+        {
             // The index also finds a copy in a queue that its topic has lost since.
-            .. masters.Select(master => SearchAsync(master, topic, id, null, static _ => true)),
-            .. retryMasters.Select(master => SearchAsync(master, retry, id, diedMs - LookBackMs, static _ => true)),
-        ];
+            searches.AddRange(masters.Select(master => SearchAsync(master, topic, id, null, IsCopy)));
+            searches.AddRange(retryMasters.Select(master => SearchAsync(master, retry, id, (mark, diedMs - LookBackMs), IsCopy)));
+        }
+
         // A popping group gets the original again, with its own id, as it did for the retries before the letter.
         foreach (var popRetry in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(topic, group, v2)).Distinct())
-            searches.AddRange(masters.Select(master => SearchAsync(master, popRetry, letter.Id, diedMs, IsRevival)));
+            searches.AddRange(masters.Select(master => SearchAsync(master, popRetry, letter.Id, (letter.Id, diedMs), IsRevival)));
         return (await Task.WhenAll(searches).ConfigureAwait(false)).Contains(true);
+
+        bool IsCopy(MessageRecord copy) => NamesOf(copy).Contains(mark);
 
         bool IsRevival(MessageRecord copy) => copy.Body.Span.SequenceEqual(letter.Record.Body.Span)
             && copy.StoreTimestamp > diedMs + (copy.StoreHost.Equals(letter.Record.StoreHost) ? 0 : SkewMs);
@@ -92,15 +104,17 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
         return _masters[topic] = [.. route?.BrokerDatas.SelectMany(static one => one.BrokerAddrs.Values.Take(1)) ?? []];
     }
 
-    /// <param name="afterMs">The time after which a retry topic has stored the copy. Null: only the index is asked.</param>
-    private async Task<bool> SearchAsync(string master, string topic, string id, long? afterMs, Predicate<MessageRecord> matches)
+    /// <param name="recent">The copy's id or mark, and the time after which a retry topic has it. Null: only the index is asked.</param>
+    private async Task<bool> SearchAsync(
+        string master, string topic, string id, (string Name, long AfterMs)? recent, Predicate<MessageRecord> matches)
     {
         try
         {
             if (!Routes.IsAway(master))
             {
-                if (letters > 1 && afterMs is { } ms && !await RetriesOf(master, topic, ms).MayHaveAsync(id, ms).ConfigureAwait(false))
-                    return false;
+                var isAbsent = letters > 1 && recent is var (name, ms)
+                    && !await RetriesOf(master, topic, ms).MayHaveAsync(name, ms).ConfigureAwait(false);
+                if (isAbsent) return false;
                 return (await call.Admin.Messages.FindAtAsync(master, topic, id, call.Token).ConfigureAwait(false)).Exists(matches);
             }
         }

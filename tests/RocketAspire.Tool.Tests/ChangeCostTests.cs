@@ -128,7 +128,7 @@ public sealed class ChangeCostTests
     }
 
     [Fact]
-    public async Task Dead_letters_are_resent_once_with_one_search_each_also_when_their_offset_is_lost()
+    public async Task Dead_letters_are_resent_once_with_two_searches_each_also_when_their_offset_is_lost()
     {
         const int Letters = 100;
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -147,8 +147,8 @@ public sealed class ChangeCostTests
         await using var connection = Connect(relay);
         relay.SentCodes.Clear();
         Assert.Equal((Letters - 1, 0), await DeadLetterOps.ResendAsync(CallOf(connection), "g0", toTopic: false));
-        Assert.Equal(Letters + 1, relay.SentCodes.Count(static code => code == RequestCode.QueryMessage));
-        Assert.InRange(relay.SentCodes.Count, 1, Letters * 5);
+        Assert.Equal(2 * (Letters + 1), relay.SentCodes.Count(static code => code == RequestCode.QueryMessage));
+        Assert.InRange(relay.SentCodes.Count, 1, Letters * 6);
 
         await cluster.ReadAsync(retry, Letters);
         await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), dead, 0, GroupNames.Tools, 0, Ct);

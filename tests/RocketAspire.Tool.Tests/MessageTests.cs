@@ -173,9 +173,9 @@ public sealed class MessageTests(SharedCluster cluster)
             (await ToolRun.OfAsync(Server, "message", "find", "%DLQ%repaired")).ExitCode == 0);
         var letters = (await ToolRun.DoneAsync(Server, "message", "find", "%DLQ%repaired", "-o", "json")).Json;
         var id = Assert.Single(letters.EnumerateArray()).GetProperty("id").GetString()!;
-        var effect = await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "%DLQ%repaired", "--group", "repaired", "--dry-run");
+        var effect = await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "%DLQ%repaired", "--dry-run");
         Assert.Contains("the retry queue of group repaired", effect.Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "%DLQ%repaired", "--group", "repaired");
+        await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "%DLQ%repaired");
         await Eventually.TrueAsync("the returned message", () => received.Count == 1);
         Assert.Equal("Failing t b", received[0]);
     }
@@ -231,6 +231,34 @@ public sealed class MessageTests(SharedCluster cluster)
         await Eventually.TrueAsync("the dead letter's route", async () => await Server.Admin.GetRouteAsync("%DLQ%orderly", Ct) is not null);
         (await ToolRun.OfAsync(Server, "message", "resend", "--all", "--group", "orderly")).Failed(1, "only through its topic");
         Assert.Single(await Server.GetDeadLettersAsync("orderly", Ct));
+    }
+
+    [Fact]
+    public async Task A_dead_letter_keeps_its_id_through_its_topic_and_the_command_names_the_other_groups()
+    {
+        await Server.CreateTopicAsync("Shared", cancellationToken: Ct);
+        await using var failing = await RocketMQConsumer.StartAsync(Options("ledger", "Shared") with { Orderly = true },
+            static (_, _) => ValueTask.FromResult(ConsumeResult.DeadLetter), cancellationToken: Ct);
+        await using var other = await RocketMQConsumer.StartAsync(
+            Options("mailer", "Shared"), static (_, _) => ValueTask.FromResult(ConsumeResult.Success), cancellationToken: Ct);
+        var sent = await Server.SendAsync(new RocketMQMessage("Shared", "x"u8.ToArray()), Ct);
+        await Server.WaitForDeadLettersAsync("ledger", cancellationToken: Ct);
+        await Server.WaitUntilConsumedAsync("Shared", "mailer", cancellationToken: Ct);
+        await Eventually.TrueAsync("the dead letter's route", async () => await Server.Admin.GetRouteAsync("%DLQ%ledger", Ct) is not null);
+        string[] resend = ["message", "resend", "--all", "--group", "ledger", "--to-topic", "-o", "json"];
+
+        var first = (await ToolRun.DoneAsync(Server, resend)).Json;
+        // The copy fails too, and its letter has the same id.
+        await Server.WaitForDeadLettersAsync("ledger", 2, cancellationToken: Ct);
+        await failing.DisposeAsync();
+        var second = (await ToolRun.DoneAsync(Server, resend)).Json;
+        var third = (await ToolRun.DoneAsync(Server, resend)).Json;
+
+        Assert.Equal("mailer", Assert.Single(first.GetProperty("otherGroups").EnumerateArray()).GetString());
+        Assert.Equal([1, 1, 0], new[] { first, second, third }.Select(static run => run.GetProperty("resent").GetInt32()));
+        var stored = await Server.GetMessagesAsync("Shared", Ct);
+        Assert.Equal(Enumerable.Repeat(sent.MessageId, 3), stored.Select(static message => message.MessageId));
+        Assert.All(stored, static message => Assert.Empty(message.UserProperties));
     }
 
     [Fact]

@@ -74,10 +74,11 @@ internal sealed class DeclarationCommands(Func<CancellationToken, OperationConte
             if (!ClusterReadiness.Of(group.Parent).HasAllMasters)
                 throw new InvalidOperationException("a master is down, so its dead letters can't be read; try again when it is back");
             var toTopic = ToTopic(group).Of(context.Arguments);
+            var others = toTopic ? await DeadLetterOps.OtherGroupsAsync(call, group.GroupName).ConfigureAwait(false) : [];
             var (resent, leftOut) = await DeadLetterOps.ResendAsync(call, group.GroupName, toTopic).ConfigureAwait(false);
             await display.ShowAsync(call, group).ConfigureAwait(false);
             return new(
-                $"Dead letters resent to {(toTopic ? "all groups of their topics" : group.GroupName)}: {resent}."
+                $"Dead letters resent to {string.Join(", ", others.Prepend(group.GroupName))}: {resent}."
                     + (leftOut == 0 ? "" : $" Left out because their body is damaged, or their topic or original is gone: {leftOut}."),
                 KeyValuePair.Create("resent", (JsonNode?)resent));
         }

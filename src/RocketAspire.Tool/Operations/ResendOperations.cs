@@ -14,7 +14,7 @@ internal static class ResendOperations
     private static readonly Input<string> AnyId = Id with { Description = "the message's id; not with --all", IsRequired = false };
     private static readonly Input<bool> All = Inputs.Flag("all", "all dead letters of --group that were not resent yet");
     private static readonly Input<bool> ToTopic = Inputs.Flag(
-        "to-topic", "with --all: send to the original topics, which reaches every subscribed group");
+        "to-topic", "send dead letters to their original topics, which reaches every subscribed group");
     private static readonly Input<string> Topic = Inputs.Text(
         "topic", "the message's topic; required for an id from the producer", InputSubject.Topic);
     private static readonly Input<string> OnlyGroup = Inputs.Text("group", "only this consumer group gets it again", InputSubject.Group);
@@ -23,7 +23,7 @@ internal static class ResendOperations
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
-        new(Noun, "resend", "Sends a copy of a message, such as a dead letter, to its topic or to one group.", ResendAsync)
+        new(Noun, "resend", "Returns a dead letter to its group, or sends a copy of a message to its topic or to one group.", ResendAsync)
         {
             Inputs = [AnyId, Topic, OnlyGroup, All, ToTopic, Pace.Rate],
         },
@@ -37,17 +37,25 @@ internal static class ResendOperations
     {
         if (call.Get(All)) return await ResendAllAsync(call);
         if (!call.Has(AnyId)) throw ToolException.WrongArgument("id is missing; for all dead letters of a group give --all and --group");
-        if (call.Get(ToTopic) || call.Has(Pace.Rate)) throw ToolException.WrongArgument("--to-topic and --rate need --all");
+        if (call.Has(Pace.Rate)) throw ToolException.WrongArgument("--rate needs --all");
+        var toTopic = call.Get(ToTopic);
+        if (toTopic && call.Has(OnlyGroup)) throw ToolException.WrongArgument("for one message, give either --group or --to-topic");
         var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
-        var (only, topic) = (call.Get(OnlyGroup), message.OriginalTopic);
+        var (owner, topic) = (message.DeadLetterGroup, message.OriginalTopic);
+        var only = toTopic ? null : call.Get(OnlyGroup) ?? owner;
+        var others = toTopic && owner is not null ? await DeadLetterOps.OtherGroupsAsync(call, owner, [topic]) : null;
         var target = only is null ? $"one queue of topic {topic}" : $"the retry queue of group {only}";
         return (await MessageOps.ResendAsync(call, message, only)).Present(
             groups => new AnswerFacts(
                     $"would send a copy of message {message.Id} to {target}; these groups would get it, again if they have consumed it")
                 .With("groups", new AnswerTable("no group has consumed the topic", "group", "stateOfTheMessage")
                     .With(groups, static one => [one.Group, one.State is { } state ? MessageOperations.StateText(state) : "unknown"])),
-            sent => SendOperation.Sent($"sent a copy to {(only is null ? $"topic {topic}" : $"group {only}")}", sent));
+            sent => Naming(others, SendOperation.Sent($"sent a copy to {(only is null ? $"topic {topic}" : $"group {only}")}", sent)));
     }
+
+    /// <param name="others">The further groups that receive dead letters through their topics; null: the letters don't go there.</param>
+    private static AnswerFacts Naming(List<string>? others, AnswerFacts facts) =>
+        others is null ? facts : facts.With("otherGroups", others.AsEnumerable());
 
     private static async Task<Proposal> ResendAllAsync(OperationCall call)
     {
@@ -61,7 +69,8 @@ internal static class ResendOperations
             (await DeadLetterOps.PreviewAsync(call, group, toTopic), toTopic ? "their topics" : "the group");
         var preview =
             new AnswerFacts($"would resend {total} dead letters of group {group} to {target}") { Stake = total }.With("deadLetters", total);
-        return new(() => Task.FromResult<IAnswer>(preview), async () =>
+        var others = toTopic ? await DeadLetterOps.OtherGroupsAsync(call, group) : null;
+        return new(() => Task.FromResult<IAnswer>(Naming(others, preview)), async () =>
         {
             var pace = new Pace(call, "resent") { Total = total };
             try
@@ -70,8 +79,9 @@ internal static class ResendOperations
                 var (resent, leftOut) = await DeadLetterOps
                     .ResendAsync(call with { Token = CancellationToken.None }, group, toTopic, () => pace.AdvanceAsync(1));
                 if (leftOut > 0) call.Session.ExitCode = ToolExit.Failed;
-                return new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
+                var facts = new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
                     .With("leftOut", leftOut).With("brokers", await BrokersAsync());
+                return Naming(others, facts);
             }
             catch (Exception e) when (Pace.Explains(e))
             {

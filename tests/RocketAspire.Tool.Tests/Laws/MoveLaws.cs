@@ -76,7 +76,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
 
         await Eventually.TrueAsync("the letters", async () => (await clusters.ReadAsync("%DLQ%" + group)).Count == 30);
         var single = letters.FindAll(one => one.Topic == topic)[random.Next(10)].Id;
-        await clusters.ShopAsync("message", "resend", single, "--topic", "%DLQ%" + group);
+        await clusters.ShopAsync("message", "resend", single, "--topic", "%DLQ%" + group, "--to-topic");
         string[] all = ["message", "resend", "--all", "--group", group, "--to-topic", "--cluster", clusters.Shop];
         await UntilDoneAsync(random, topic, static () => Task.FromResult<byte[]>([]), all);
         await clusters.ShopAsync("topic", "create", topic + "-late");
