@@ -12,8 +12,7 @@ public sealed class RepairedImitationTests
     public async Task A_group_keeps_its_offset_in_the_drill(string topology)
     {
         var token = TestContext.Current.CancellationToken;
-        var builder = DistributedApplicationTestingBuilder.Create(
-            "--port-offset", "auto", "--topology", topology, "--RocketMQ:rocketmq:OffsetsRepair=True");
+        var builder = DistributedApplicationTestingBuilder.Create("--port-offset", "auto", "--topology", topology);
         builder.AddRocketMQ("rocketmq").WithTopology("2m-2s-sync").WithoutAutoCreation().WithRelease("5.5.0").BehaveLike("5.5");
         var built = await builder.BuildAsync(token);
         await using var app = new RunningApplication(builder, built);

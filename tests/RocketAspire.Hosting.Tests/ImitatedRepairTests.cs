@@ -8,9 +8,9 @@ public sealed class ImitatedRepairTests
     [Theory]
     [InlineData("5.5", "true", true)]
     [InlineData("5.5", "false", false)]
-    [InlineData("5.5", null, false)]
+    [InlineData("5.5", null, true)]
     [InlineData("5.3", "true", false)]
-    public void Only_an_explicit_setting_repairs_the_imitation(string release, string? repair, bool isRepaired) => TestModel.Model(
+    public void The_imitation_is_repaired_unless_that_is_turned_off(string release, string? repair, bool isRepaired) => TestModel.Model(
         [],
         cluster =>
         {

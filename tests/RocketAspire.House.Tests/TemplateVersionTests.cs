@@ -46,7 +46,7 @@ public sealed class TemplateVersionTests
     {
         var project = Load(file);
         var aspire = (string?)project.Descendants("AspireVersion").SingleOrDefault();
-        return project.Descendants("PackageVersion").ToDictionary(
+        return project.Descendants("PackageVersion").Where(static package => package.Attribute("Include") is not null).ToDictionary(
             static package => package.Attribute("Include")!.Value,
             package => package.Attribute("Version")!.Value.Replace("$(AspireVersion)", aspire, StringComparison.Ordinal));
     }

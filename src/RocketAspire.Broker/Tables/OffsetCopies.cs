@@ -11,7 +11,7 @@ namespace RocketAspire.Broker.Tables;
 /// </para>
 /// <para>
 /// In a Raft group, such a leader names itself in its records of offsets, and the other nodes skip them. So it keeps its offsets, and its
-/// successor lacks them. <c>offsetsRepairState=applied</c> turns this off, and the AppHost sets it for <c>--offsets-repair true</c>.
+/// successor lacks them. <c>offsetsRepairState=applied</c> turns this off, and the AppHost sets it by default.
 /// </para>
 /// </remarks>
 internal sealed class OffsetCopies(PulledOffsets pulled)

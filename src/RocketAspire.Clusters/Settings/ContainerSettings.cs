@@ -29,7 +29,7 @@ public sealed record ContainerSettings
     /// <summary>For a local run. A DLedger leader keeps 4 MB for each thread that writes, and loses messages without room.</summary>
     internal string HeapOf(bool isDLedger) => isDLedger && !IsHeapChosen && Heap == RocketMQImages.DefaultHeap ? "-Xms256m -Xmx1g" : Heap;
 
-    /// <summary>Null: Apache's nodes run with the repair, imitations without it, and a published cluster stays as it is.</summary>
+    /// <summary>Null: local nodes run with the repair, and a published cluster stays as it is.</summary>
     internal bool? OffsetsRepair { get; init; }
 
     /// <summary><c>bridge</c>, <c>host</c> or <c>shared</c>; null leaves the choice to the engine.</summary>

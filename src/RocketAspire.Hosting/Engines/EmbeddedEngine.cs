@@ -45,11 +45,12 @@ internal sealed class EmbeddedEngine : NodeEngine
         new EmbeddedPlacement(
             _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath, hasProxy: !_settings.WithoutProxy, _settings.BehaveLike)
         {
-            RepairsOffsets = _settings.Containers.OffsetsRepair == true,
+            RepairsOffsets = _settings.Containers.OffsetsRepair != false,
         };
 
     public override bool TriesOffsetsRepair(ClusterTopology topology) =>
-        _settings is { Containers.OffsetsRepair: true, BehaveLike: { } imitated } && OffsetsRepair.Fits(topology, imitated.Release);
+        _settings is { Containers.OffsetsRepair: not false, BehaveLike: { } imitated }
+        && OffsetsRepair.Fits(topology, imitated.Release);
 
     public override Task PrepareAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
     {

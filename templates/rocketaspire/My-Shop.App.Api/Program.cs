@@ -7,13 +7,10 @@ var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddDatabase<OrdersDb>();
 builder.AddRocketMQOutbox<OrdersDb>("orders");
-builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>("tracking", consumer => consumer.UseInbox<OrdersDb>());
-builder.AddRocketMQConsumer<ShipmentHandler, ParcelRecalled>("tracking", consumer =>
-{
-    consumer.UseInbox<OrdersDb>();
-    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
-    consumer.Concurrency = 1; // SQLite allows one writer at a time. Remove this line for PostgreSQL.
-});
+builder.AddRocketMQInbox<OrdersDb>();
+builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>("tracking");
+// SQLite allows one writer at a time. Remove the limit for PostgreSQL.
+builder.AddRocketMQConsumer<ShipmentHandler, ParcelRecalled>("tracking", consumer => consumer.Concurrency = 1);
 // Answer an invalid request with problem details instead of an exception page, even in development.
 builder.Services.AddProblemDetails().Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = false);
 
