@@ -28,8 +28,8 @@ public readonly record struct ConsumeResult
     public static ConsumeResult RetryLater => new(ConsumeAction.RetryLater);
 
     /// <summary>
-    /// Pauses the message's queue in an orderly consumer, for 1 second by default, and then delivers the same message again. Other
-    /// consumers treat this result as <see cref="RetryLater"/>.
+    /// Pauses the message's queue in an orderly consumer, for 1 to 30 seconds by default, and then delivers the same message again.
+    /// Other consumers treat this result as <see cref="RetryLater"/>.
     /// </summary>
     public static ConsumeResult Suspend => new(ConsumeAction.Suspend);
 

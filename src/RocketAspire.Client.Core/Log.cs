@@ -170,9 +170,9 @@ internal static partial class Log
     public static partial void OffsetBeyondQueue(ILogger logger, string group, long asked, MessageQueue queue, long next);
 
     [LoggerMessage(252, LogLevel.Warning,
-        "Another member of ordered group {Group} has locked queue {Queue}, and would skip some of its messages. This "
-        + "member reads them beside it, so messages repeat and arrive out of order for a few seconds")]
-    public static partial void RereadWithoutLock(ILogger logger, string group, MessageQueue queue);
+        "The owner of queue {Queue} in ordered group {Group} has skipped messages that replace lost ones. This member asks it for the "
+        + "queue, and reads them once it has the lock. Only this client hands a queue over; with other members, reset the group")]
+    public static partial void QueueClaimed(ILogger logger, MessageQueue queue, string group);
 
     [LoggerMessage(254, LogLevel.Warning,
         "Group {Group} skips {Count} messages of queue {Queue}, because the broker has deleted them. The consumer continues at {Next}")]
@@ -233,12 +233,8 @@ internal static partial class Log
         + "which this consumer doesn't read. Set ReadPopRetries to receive them")]
     public static partial void PopRetriesUnread(ILogger logger, string group, long count, string topic, string broker);
 
-    [LoggerMessage(150, LogLevel.Warning, "Group {Group} is declared as ordered, but this consumer isn't Orderly, so the messages of a key "
-        + "can overtake each other. Stop all of the group's unordered instances, and then start them with Orderly = true")]
-    public static partial void DeclaredOrderIgnored(ILogger logger, string group);
-
-    [LoggerMessage(151, LogLevel.Debug, "The consumer couldn't ask whether group {Group} is declared as ordered")]
-    public static partial void DeclaredOrderUnknown(ILogger logger, string group, Exception error);
+    [LoggerMessage(152, LogLevel.Information, "Group {Group} is declared as ordered, so this member consumes in order")]
+    public static partial void FollowsDeclaredOrder(ILogger logger, string group);
 
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(

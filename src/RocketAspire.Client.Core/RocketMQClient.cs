@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
@@ -57,6 +58,8 @@ public sealed class RocketMQClient : IAsyncDisposable
     internal ILoggerFactory LoggerFactory { get; }
 
     internal TopicRoutes Routes { get; }
+
+    internal ProbeLimit Probes { get; } = new();
 
     internal Heartbeats Heartbeats { get; }
 

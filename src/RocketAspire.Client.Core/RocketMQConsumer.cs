@@ -52,6 +52,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
             ? new PopConsumption(client, ownsClient, options, group, handler, OnOverloadChangedAsync, _logger)
             : new QueueConsumption(client, ownsClient, options, group, handler, OnOverloadChangedAsync, _logger);
         _session = _consumption.Session;
+        handler.Order = _session.Order;
     }
 
     /// <summary>The client that this consumer uses; producers and other consumers can share it.</summary>

@@ -62,9 +62,10 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// Whether the consumer handles the messages of each queue in order, one at a time. A lock at the broker keeps other members off the
-    /// queue. The default is false.
+    /// queue. By default, the consumer does so if a broker lists its group as ordered. RocketMQ 4, a proxy, and ACL 2.0 without the
+    /// permission Get on the group don't tell that, so set it there.
     /// </summary>
-    public bool Orderly { get; init; }
+    public bool? Orderly { get; init; }
 
     /// <summary>
     /// Whether the consumer uses pop mode, in which brokers hand out individual messages instead of assigning whole queues. Any number of
@@ -165,7 +166,7 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// How many times a failed message is retried before it moves to the dead letter topic. The default, null, uses the group's limit at
-    /// the broker, normally 16. An orderly consumer retries without limit by default. A broadcasting consumer ignores this limit.
+    /// the broker, normally 16, and is no limit if you set <see cref="Orderly"/> to true. A broadcasting consumer ignores this limit.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }
@@ -178,9 +179,13 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan ConsumeTimeout { get; init => field = Positive(value); } = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long an orderly consumer pauses a queue before it retries a failed message. The default is 1 second.</summary>
+    /// <summary>
+    /// How long an orderly consumer pauses a queue before it retries a failed message. By default, the pause doubles from 1 to at most 30
+    /// seconds, and a message becomes a dead letter only after the time that its retries take in a plain group. With a value,
+    /// <see cref="MaxReconsumeTimes"/> counts these pauses.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
-    public TimeSpan SuspendTime { get; init => field = Positive(value); } = TimeSpan.FromSeconds(1);
+    public TimeSpan? SuspendTime { get; init => field = value is { } time ? Positive(time) : null; }
 
     /// <summary>How long a broker may hold a pull open while the queue has no new messages. The default is 15 seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>

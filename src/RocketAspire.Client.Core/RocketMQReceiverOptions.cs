@@ -33,10 +33,10 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
     public IReadOnlyList<string> LiteTopics { get; init; } = [];
 
     /// <summary>
-    /// Whether the receiver gets a queue's next messages only after the earlier ones are completed or moved to the dead letter topic. The
-    /// default is false.
+    /// Whether the receiver gets a queue's next messages only after the earlier ones are completed or moved to the dead letter topic. By
+    /// default, it does so if a broker lists its group as ordered. With ACL 2.0, that needs the permission Get on the group.
     /// </summary>
-    public bool Orderly { get; init; }
+    public bool? Orderly { get; init; }
 
     /// <summary>
     /// How long a received message stays hidden from the rest of the group. Settle or renew the message within this time, or it is

@@ -17,8 +17,8 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     /// </summary>
     public IList<RocketMQSubscriptionSettings> Subscriptions { get; } = [];
 
-    /// <summary>Whether the consumer handles the messages of each queue in order, one at a time. The default is false.</summary>
-    public bool Orderly { get; set => field = Assign(value); }
+    /// <inheritdoc cref="RocketMQConsumerOptions.Orderly"/>
+    public bool? Orderly { get; set => field = value is null ? null : Assign(value); }
 
     /// <inheritdoc cref="RocketMQConsumerOptions.Pop"/>
     public bool Pop { get; set => field = Assign(value); }
@@ -65,7 +65,7 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
 
     /// <summary>
     /// How many times a failed message is retried before it moves to the dead letter topic. The default is the group's limit at the broker,
-    /// normally 16. An orderly consumer retries without limit by default. A negative value keeps the consumer from starting. It has no
+    /// normally 16, or no limit if you set <see cref="Orderly"/> to true. A negative value keeps the consumer from starting. It has no
     /// effect with <see cref="Broadcasting"/>.
     /// </summary>
     public int? MaxReconsumeTimes { get; set => field = value is null ? null : Assign(value); }

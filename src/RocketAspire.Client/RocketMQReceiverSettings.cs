@@ -18,7 +18,7 @@ public sealed class RocketMQReceiverSettings : RocketMQClientSettings, IGroupSet
     public string? LiteParent { get; set; }
 
     /// <inheritdoc cref="RocketMQReceiverOptions.Orderly"/>
-    public bool Orderly { get; set; }
+    public bool? Orderly { get; set; }
 
     /// <summary>
     /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest

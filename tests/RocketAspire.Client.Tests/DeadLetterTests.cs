@@ -10,6 +10,8 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Where a dead letter came from, and why it is one.</summary>
 public sealed class DeadLetterTests
 {
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -51,7 +53,7 @@ public sealed class DeadLetterTests
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(1);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { MaxReconsumeTimes = 1, Orderly = orderly };
+        var options = cluster.Consumer(topic) with { MaxReconsumeTimes = 1, Orderly = orderly, SuspendTime = Pause };
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) => Received.Text(message) switch
         {
             "because" => new(ConsumeResult.DeadLetterBecause("没有库存")),

@@ -1,26 +1,37 @@
+using System.Collections.Concurrent;
+using System.Text;
 using RocketAspire.Client.Tests.Popping;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>A member that doesn't consume in order warns when its group is declared as ordered.</summary>
+/// <summary>A member without a setting consumes in order when a broker lists its group as ordered.</summary>
 public sealed class DeclaredOrderTests : IAsyncLifetime
 {
-    private const string Warning = "is declared as ordered";
+    private const string Topic = "Orders";
+    private const string Group = "parcels";
+    private const string Follows = "is declared as ordered, so this member consumes in order";
 
     private readonly CollectedLogs _logs = new();
+    private readonly ConcurrentQueue<string> _calls = [];
     private EmbeddedCluster _cluster = null!;
     private int _questions;
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
+    private RocketMQConsumerOptions Options => _cluster.Consumer(Topic, Group) with
+    {
+        SuspendTime = TimeSpan.FromMilliseconds(20),
+        RebalanceInterval = TimeSpan.FromMilliseconds(200),
+        LoggerFactory = _logs,
+    };
+
     public async ValueTask InitializeAsync()
     {
-        _cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        await _cluster.TopicAsync(1, "Orders");
-        await _cluster.Admin.Groups.CreateOrUpdateAsync(
-            new() { GroupName = "parcels", ConsumeMessageOrderly = true }, cancellationToken: Ct);
+        _cluster = await EmbeddedCluster.StartAsync();
+        await _cluster.TopicAsync(1, Topic);
     }
 
     public async ValueTask DisposeAsync()
@@ -32,87 +43,147 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Only_the_unordered_consumer_of_the_ordered_group_warns(bool pops)
+    public async Task A_default_consumer_keeps_the_order_and_the_groups_retry_limit(bool pops)
     {
-        var options = await OptionsAsync(static _ => Task.FromResult<int?>(null)) with { Pop = pops };
-        await using (var ordered = await StartAsync(options with { Orderly = true })) await ordered.WaitUntilAssignedAsync(Ct);
-        await using var undeclared = await StartAsync(options with { Group = "undeclared" });
-        await using var orderly = await StartAsync(options with { Group = "undeclared-orderly", Orderly = true });
-        await undeclared.WaitUntilAssignedAsync(Ct);
-        Assert.False(_logs.Contains(Warning));
+        await DeclareAsync();
+        await SendAsync("a", "bad", "b");
 
-        await using var consumer = await StartAsync(options);
+        await using var consumer = await StartAsync(Options with { Pop = pops });
 
-        await WarnedOnceAsync();
-        Assert.InRange(_questions, 1, 2);
+        await CalledAsync("a", "bad", "bad", "bad", "b");
+        Assert.Equal("bad", Received.Text(Assert.Single(await _cluster.ReadAsync(TopicNames.Dlq(Group), 1))));
     }
 
     [Fact]
-    public async Task A_receiver_warns_too()
+    public async Task A_batch_handler_follows_too()
     {
+        await DeclareAsync();
+        await SendAsync("a", "bad", "b");
+
+        await using var consumer = await RocketMQConsumer.StartBatchAsync(Options with { ConsumeBatchSize = 2 }, (messages, _) =>
+        {
+            _calls.Enqueue(string.Join('+', messages.Select(Received.Text)));
+            return new(_calls.Count == 1 ? ConsumeResult.SuspendAfter(TimeSpan.Zero) : ConsumeResult.Success);
+        }, Ct);
+
+        await CalledAsync("a+bad", "a+bad", "b");
+    }
+
+    [Fact]
+    public async Task A_receiver_gets_nothing_more_of_a_queue_until_it_has_settled_its_message()
+    {
+        await DeclareAsync();
+        await SendAsync("a", "b");
         await using var receiver = await RocketMQReceiver.StartAsync(
-            new() { NameServers = _cluster.NameServers, Group = "parcels", Subscriptions = ["Orders"], LoggerFactory = _logs }, Ct);
+            new() { NameServers = _cluster.NameServers, Group = Group, Subscriptions = [Topic] }, Ct);
 
-        await WarnedOnceAsync();
+        var first = Assert.Single(await receiver.ReceiveAsync(1, Eventually.Limit, Ct));
+        Assert.Empty(await receiver.ReceiveAsync(1, TimeSpan.Zero, Ct));
+        await receiver.CompleteAsync(first, Ct);
+
+        Assert.Equal("b", Received.Text(Assert.Single(await receiver.ReceiveAsync(1, Eventually.Limit, Ct))));
     }
 
     [Fact]
-    public async Task A_consumer_that_starts_before_its_topic_exists_warns_when_it_finds_the_topic()
+    public async Task An_explicit_false_wins()
     {
-        await using var consumer = await StartAsync(_cluster.Consumer("Later", "parcels"));
+        await DeclareAsync();
+        await SendAsync("bad", "b");
 
-        await _cluster.TopicAsync(1, "Later");
+        await using var consumer = await StartAsync(Options with { Orderly = false, Concurrency = 1 });
 
-        await WarnedOnceAsync();
+        await CalledAsync("bad", "b");
+        Assert.False(_logs.Contains(Follows));
     }
 
-    [Fact]
-    public async Task The_start_does_not_wait_for_a_broker_and_the_next_one_is_asked_when_it_fails()
+    [Theory]
+    [Trait("Run", "Long")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_running_consumer_follows_a_group_that_is_declared_later(bool pops)
     {
-        var first = new TaskCompletionSource<int?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var options = await OptionsAsync(number => number == 1 ? first.Task : Task.FromResult<int?>(null));
+        await using var consumer = await StartAsync(Options with { Pop = pops });
+        await SendAsync("a");
+        await CalledAsync("a");
 
-        await using var consumer = await StartAsync(options with { RequestTimeout = Eventually.LongestHold });
-        Assert.False(_logs.Contains(Warning));
-        first.SetResult(ResponseCode.SystemBusy);
+        await DeclareAsync();
+        await Eventually.TrueAsync("the change", () => _logs.Contains(Follows), Eventually.LongestHold);
+        await SendAsync("bad", "b");
 
-        await WarnedOnceAsync();
+        await CalledAsync("a", "bad", "bad", "bad", "b");
+    }
+
+    [Theory]
+    [Trait("Run", "Medium")]
+    [InlineData(false, ResponseCode.SystemBusy)]
+    [InlineData(true, ResponseCode.SystemBusy)]
+    [InlineData(false, ResponseCode.SubscriptionGroupNotExist)]
+    public async Task A_consumer_reads_nothing_before_its_broker_has_answered(bool pops, int code)
+    {
+        await DeclareAsync();
+        await SendAsync("bad", "b");
+
+        await using var consumer = await StartAsync(await RelayedAsync(number => number <= 2 ? code : null) with { Pop = pops });
+
+        await CalledAsync("bad", "bad", "bad", "b");
     }
 
     [Theory]
     [InlineData(ResponseCode.NoPermission)]
     [InlineData(ResponseCode.RequestCodeNotSupported)]
-    public async Task A_broker_that_does_not_tell_is_asked_once_and_causes_no_warning(int code)
+    public async Task A_broker_that_does_not_tell_is_asked_once_and_leaves_the_consumer_unordered(int code)
     {
-        await using var consumer = await StartAsync(await OptionsAsync(_ => Task.FromResult<int?>(code)));
-        await Eventually.TrueAsync("the question", () => Volatile.Read(ref _questions) > 0);
+        await DeclareAsync();
+        await SendAsync("a");
 
+        await using var consumer = await StartAsync(await RelayedAsync(_ => code));
+
+        await CalledAsync("a");
         await consumer.SubscribeAsync(await _cluster.TopicAsync(1), Ct);
         await consumer.WaitUntilAssignedAsync(Ct);
-
         Assert.Equal(1, _questions);
         Assert.Empty(_logs.Warnings);
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_service_that_always_answers_the_question_with_an_error_still_delivers()
+    {
+        await SendAsync("a");
+
+        await using var consumer = await StartAsync(await RelayedAsync(static _ => ResponseCode.SystemError));
+
+        await CalledAsync("a");
+    }
+
+    private async Task DeclareAsync() => await _cluster.Admin.Groups.CreateOrUpdateAsync(
+        new() { GroupName = Group, ConsumeMessageOrderly = true, RetryMaxTimes = 2 }, cancellationToken: Ct);
+
+    private async Task SendAsync(params string[] texts)
+    {
+        await using var producer = await RocketMQProducer.StartAsync(_cluster.Producer(), Ct);
+        foreach (var text in texts) await producer.SendAsync(new RocketMQMessage(Topic, Encoding.UTF8.GetBytes(text)), Ct);
+    }
+
     /// <param name="refusal">Gets the number of a question about the group. Null lets the broker answer.</param>
-    private async Task<RocketMQConsumerOptions> OptionsAsync(Func<int, Task<int?>> refusal) => _cluster.Consumer("Orders", "parcels") with
+    private async Task<RocketMQConsumerOptions> RelayedAsync(Func<int, int?> refusal) => Options with
     {
         NameServers = await _cluster.RelayAsync(async (request, forward) =>
         {
             if (request.Code != RequestCode.GetSubscriptiongroupConfig) return await forward();
-            var code = await refusal(Interlocked.Increment(ref _questions));
-            return code is null ? await forward() : request.CreateResponse(code.Value);
+            return refusal(Interlocked.Increment(ref _questions)) is { } code ? request.CreateResponse(code) : await forward();
         }),
     };
 
-    private ValueTask<RocketMQConsumer> StartAsync(RocketMQConsumerOptions options) =>
-        RocketMQConsumer.StartAsync(options with { LoggerFactory = _logs }, static (_, _) => new(ConsumeResult.Success), Ct);
-
-    private async Task WarnedOnceAsync()
+    private ValueTask<RocketMQConsumer> StartAsync(RocketMQConsumerOptions options) => RocketMQConsumer.StartAsync(options, (message, _) =>
     {
-        await Eventually.TrueAsync("the warning", () => Warnings().Any());
-        Assert.Contains("Group parcels", Assert.Single(Warnings()), StringComparison.Ordinal);
+        _calls.Enqueue(Received.Text(message));
+        return new(Received.Text(message) == "bad" ? ConsumeResult.RetryLater : ConsumeResult.Success);
+    }, Ct);
 
-        IEnumerable<string> Warnings() => _logs.Warnings.Where(static line => line.Contains(Warning, StringComparison.Ordinal));
+    private async Task CalledAsync(params string[] expected)
+    {
+        await Eventually.TrueAsync($"{expected.Length} calls", () => _calls.Count >= expected.Length);
+        Assert.Equal(expected, _calls);
     }
 }

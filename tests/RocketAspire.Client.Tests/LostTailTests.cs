@@ -128,6 +128,36 @@ public sealed class LostTailTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_ordered_member_reads_what_the_owner_has_skipped_only_after_the_owner_has_given_the_queue_up()
+    {
+        var owner = new NamedOwner { Name = "first" };
+        var options = Options with { AllocateStrategy = owner, Orderly = true };
+        await using var first = await StartAsync(options with { InstanceName = "first" });
+        await HasProgressAsync(Read);
+        var later = await ReplaceTailAsync(9, restores: false);
+        owner.Name = "second";
+        var (entered, open) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var second = await RocketMQConsumer.StartAsync(
+            options with { InstanceName = "second", NameServers = _cluster.NameServers }, async (_, _) =>
+            {
+                entered.TrySetResult();
+                await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
+                return ConsumeResult.Success;
+            }, Ct);
+        await entered.Task.WaitAsync(Eventually.Limit, Ct);
+
+        _relay.Restore();
+        await Eventually.TrueAsync("the owner's release", () => !second.Assignment.Contains(Queue), Eventually.LongestHold);
+        var readMeanwhile = _received.Count - Read;
+        open.SetResult();
+
+        await _received.HasAsync(Read + later.Count);
+        Assert.Equal(0, readMeanwhile);
+        Assert.Equal(later, _received.Texts.Skip(Read));
+        await Eventually.TrueAsync("the queue's return", () => second.Assignment.Contains(Queue), Eventually.LongestHold);
+    }
+
+    [Fact]
     public async Task An_application_that_commits_by_itself_and_has_not_yet_done_so_gets_a_lower_offset_too()
     {
         await using (await StartAsync(Options)) await HasProgressAsync(Read);

@@ -1,7 +1,7 @@
-using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -45,7 +45,7 @@ public sealed class OrderlyQueueTests
         var refused = false;
         cluster["broker-a"].Script = (_, request, work) =>
         {
-            if (request.Code != RequestCode.LockBatchMq || !Volatile.Read(ref refused)) return work();
+            if (request.Code != RequestCode.LockBatchMq || !NamesQueue(request) || !Volatile.Read(ref refused)) return work();
             Volatile.Write(ref refused, false);
             return new(request.CreateResponse(ResponseCode.SystemBusy, "not now"));
         };
@@ -55,11 +55,11 @@ public sealed class OrderlyQueueTests
 
         Volatile.Write(ref refused, true);
         await AdvanceAsync(clock, TimeSpan.FromSeconds(25), "a refused renewal", () => !Volatile.Read(ref refused));
-        var locks = cluster["broker-a"].Count(RequestCode.LockBatchMq);
+        var locks = Count(cluster["broker-a"], RequestCode.LockBatchMq);
 
         // At the usual pace the next one comes 20 s later.
         await AdvanceAsync(
-            clock, TimeSpan.FromSeconds(9), "another renewal", () => cluster["broker-a"].Count(RequestCode.LockBatchMq) > locks);
+            clock, TimeSpan.FromSeconds(9), "another renewal", () => Count(cluster["broker-a"], RequestCode.LockBatchMq) > locks);
     }
 
     [Fact]
@@ -79,9 +79,9 @@ public sealed class OrderlyQueueTests
 
         var leaving = consumer.DisposeAsync().AsTask();
         await Eventually.TrueAsync("an end of fetching", () => consumer.Queues.All(static queue => queue.IsPaused));
-        var locks = cluster["broker-a"].Count(RequestCode.LockBatchMq);
+        var locks = Count(cluster["broker-a"], RequestCode.LockBatchMq);
         await AdvanceAsync(
-            clock, TimeSpan.FromMinutes(2), "two renewals", () => cluster["broker-a"].Count(RequestCode.LockBatchMq) >= locks + 2);
+            clock, TimeSpan.FromMinutes(2), "two renewals", () => Count(cluster["broker-a"], RequestCode.LockBatchMq) >= locks + 2);
 
         open.SetResult();
         await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "the consumer's end", () => leaving.IsCompleted);
@@ -107,17 +107,22 @@ public sealed class OrderlyQueueTests
         await Eventually.TrueAsync("the queue's release", () => consumer.Assignment.All(static one => one.Topic != ScriptedCluster.Topic));
         broker.Script = (_, request, work) =>
         {
-            if (request.Code == RequestCode.LockBatchMq && Encoding.UTF8.GetString(request.Body.Span).Contains(ScriptedCluster.Topic))
-                Interlocked.Increment(ref renewals);
+            if (request.Code == RequestCode.LockBatchMq && NamesQueue(request)) Interlocked.Increment(ref renewals);
             return work();
         };
 
         // They take 100 s, and a broker keeps a lock for 60 s.
         await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "five renewals", () => Volatile.Read(ref renewals) >= 5);
-        Assert.Equal(0, broker.Count(RequestCode.UnlockBatchMq));
+        Assert.Equal(0, Count(broker, RequestCode.UnlockBatchMq));
         open.SetResult();
-        await Eventually.TrueAsync("the end of the lock", () => broker.Count(RequestCode.UnlockBatchMq) == 1);
+        await Eventually.TrueAsync("the end of the lock", () => Count(broker, RequestCode.UnlockBatchMq) == 1);
     }
+
+    /// <summary>Other requests for locks look for claims.</summary>
+    private static bool NamesQueue(RemotingCommand request) =>
+        LockBatchBody.Decode(request.Body.Span).Queues.Any(static queue => queue is { Topic: ScriptedCluster.Topic, QueueId: 0 });
+
+    private static int Count(ScriptedBroker broker, int code) => broker.Requests.Count(one => one.Code == code && NamesQueue(one));
 
     private static RocketMQConsumerOptions Orderly(ScriptedCluster cluster, TimeProvider clock) => cluster.Consumer() with
     {
@@ -144,7 +149,7 @@ public sealed class OrderlyQueueTests
     private static ConsumerQueue QueueWithOneMessage(int id)
     {
         var host = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1);
-        var queue = new ConsumerQueue(new(ScriptedCluster.Topic, "broker-a", id));
+        var queue = new ConsumerQueue(new(ScriptedCluster.Topic, "broker-a", id)) { IsOrdered = true };
         queue.Begin(0);
         var record = new MessageRecord { Topic = ScriptedCluster.Topic, QueueId = id, BornHost = host, StoreHost = host };
         queue.Put(0, [new RocketMQReceivedMessage(record, "broker-a")], 1);

@@ -136,7 +136,7 @@ public sealed class StartAtSlaveTests
         var options = cluster.Consumer() with { ConsumeFromWhere = from, Orderly = kind == "ordered", Pop = kind == "pop" };
         var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
         // Only a master locks queues.
-        if (!options.Orderly) await consumer.WaitUntilAssignedAsync(Ct);
+        if (kind != "ordered") await consumer.WaitUntilAssignedAsync(Ct);
         return consumer;
     }
 

@@ -123,7 +123,7 @@ public sealed class PopChaosTests
             // The pause outlasts the server's PopHandlerTime.
             builder.AddRocketMQConsumer<BookingHandler, Booking>(
                 "books",
-                configureOptions: static (_, made) => made.Orderly ? made with { SuspendTime = TimeSpan.FromSeconds(1.5) } : made);
+                configureOptions: static (_, made) => made.Orderly == true ? made with { SuspendTime = TimeSpan.FromSeconds(1.5) } : made);
         }
         else
         {

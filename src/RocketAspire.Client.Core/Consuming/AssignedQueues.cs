@@ -27,6 +27,8 @@ internal sealed class AssignedQueues(
 
     public required string Group { get; init; }
 
+    public required GroupOrder Order { get; init; }
+
     public ICollection<ConsumerQueue> All => _queues.Values;
 
     /// <summary>The queues whose locks must be renewed.</summary>
@@ -39,7 +41,7 @@ internal sealed class AssignedQueues(
         SetAsync(topic, wanted, [], cancellationToken);
 
     /// <inheritdoc cref="SetAsync(string, IReadOnlyCollection{MessageQueue}, CancellationToken)"/>
-    /// <param name="reread">Queues of other members, which this one reads even when their owner has the lock.</param>
+    /// <param name="reread">Queues of other members, which this one reads too: beside them or, in order, once it has the lock.</param>
     public async ValueTask<bool> SetAsync(
         string topic, IReadOnlyCollection<MessageQueue> own, IReadOnlyCollection<MessageQueue> reread, CancellationToken cancellationToken)
     {
@@ -47,20 +49,12 @@ internal sealed class AssignedQueues(
         var surplus = _queues.Keys.Where(queue => queue.Topic == topic && !Stays(queue)).ToList();
         Release(surplus);
         var missing = wanted.Where(queue => !_queues.ContainsKey(queue) && !_releasing.ContainsKey(queue)).ToList();
-        var complete = wanted.All(queue => !_releasing.ContainsKey(queue));
+        var complete = own.All(queue => !_releasing.ContainsKey(queue));
         if (missing.Count == 0 && surplus.Count == 0) return complete;
         var taken = missing.Select(create).ToList();
-        if (locks is not null)
-        {
-            var refused = await locks.TryLockAsync(taken, cancellationToken).ConfigureAwait(false);
-            foreach (var queue in refused.Where(queue => reread.Contains(queue.Queue)))
-            {
-                queue.IsReadWithoutLock = true;
-                Log.RereadWithoutLock(logger, Group, queue.Queue);
-            }
-
-            complete &= taken.RemoveAll(static queue => queue is { LockedAt: 0, IsReadWithoutLock: false }) == 0;
-        }
+        if (locks is not null) await locks.TryLockAsync(taken.FindAll(NeedsLock), cancellationToken).ConfigureAwait(false);
+        complete &= !taken.Exists(queue => LacksLock(queue) && !reread.Contains(queue.Queue));
+        taken.RemoveAll(LacksLock);
 
         var added = taken.Where(Add).ToList();
         if (added.Count + surplus.Count > 0 && !PopTopics.IsRetry(topic))
@@ -70,8 +64,10 @@ internal sealed class AssignedQueues(
         foreach (var queue in added) Fetch(queue, told);
         return complete;
 
-        // A queue that has become this member's own is added again, with its lock.
-        bool Stays(MessageQueue queue) => Find(queue) is { IsReadWithoutLock: true } ? reread.Contains(queue) : wanted.Contains(queue);
+        // An unordered queue of a group that has become ordered is added again, with its lock.
+        bool Stays(MessageQueue queue) => wanted.Contains(queue) && Find(queue)?.IsOrdered == Order.IsOrdered;
+
+        bool LacksLock(ConsumerQueue queue) => NeedsLock(queue) && queue.LockedAt == 0;
     }
 
     /// <summary>The topics of the assigned queues.</summary>
@@ -128,7 +124,8 @@ internal sealed class AssignedQueues(
         await events.RevokedAsync(held.Select(static queue => queue.Queue)).ConfigureAwait(false);
         var rest = _releasing.Values.Concat(_fetching.Values).ToList();
         // The lock of a handler that still runs expires by itself, so that the next owner doesn't overtake it while its process ends.
-        if (locks is not null) rest.Add(locks.UnlockAsync(held.FindAll(static queue => queue.WhenIdleAsync().IsCompleted)));
+        var idle = held.FindAll(queue => NeedsLock(queue) && queue.WhenIdleAsync().IsCompleted);
+        if (locks is not null) rest.Add(locks.UnlockAsync(idle));
         try
         {
             await Task.WhenAll(rest).WaitAsync(limit).ConfigureAwait(false);
@@ -138,6 +135,8 @@ internal sealed class AssignedQueues(
             // A pull or a handler didn't end in time. Both have been logged.
         }
     }
+
+    private bool NeedsLock(ConsumerQueue queue) => locks is not null && queue.IsOrdered;
 
     private bool Add(ConsumerQueue queue)
     {
@@ -175,7 +174,7 @@ internal sealed class AssignedQueues(
             if (!_queues.TryRemove(name, out var queue)) continue;
             queue.Drop();
             Log.QueueReleased(logger, name);
-            if (locks is null || queue.WhenIdleAsync().IsCompleted) idle.Add(queue);
+            if (locks is null || !Order.IsOrdered || queue.WhenIdleAsync().IsCompleted) idle.Add(queue);
             // A handler still processes some of its messages. The next owner waits for the lock, so that this handler's result still
             // counts.
             else _ = ReleaseAsync([queue], () => GiveUpAsync([queue], queue.WhenIdleAsync()));
@@ -192,7 +191,7 @@ internal sealed class AssignedQueues(
         await offsets.PersistAsync([.. queues.Select(static queue => queue.Queue)], CancellationToken.None).ConfigureAwait(false);
         foreach (var queue in queues) offsets.Forget(queue.Queue);
         await events.RevokedAsync(queues.Select(static queue => queue.Queue)).ConfigureAwait(false);
-        if (locks is not null) await locks.UnlockAsync(queues).ConfigureAwait(false);
+        if (locks is not null) await locks.UnlockAsync(queues.FindAll(NeedsLock)).ConfigureAwait(false);
     }
 
     /// <summary>Keeps the queues from being assigned to this consumer again until the work is done.</summary>

@@ -16,6 +16,9 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// <summary>Stands for an offset that a slave lacks. Slaves copy offsets late, so the master may have one.</summary>
     public const long NotAtSlave = -2;
 
+    // A single message may be as large as the answer to an ordinary pull, which gets this long by default.
+    private static readonly TimeSpan PullTime = TimeSpan.FromSeconds(20);
+
     public string Group => group;
 
     /// <summary>Returns the present or next connection to a node.</summary>
@@ -235,7 +238,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// <summary>Reads one message from an offset on. The pull doesn't change the group's progress.</summary>
     /// <param name="filter">Null: any message, whatever the group subscribes to.</param>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
-    public async ValueTask<PullResult> PullOneAsync(
+    public ValueTask<PullResult> PullOneAsync(
         string address, MessageQueue queue, long offset, CancellationToken cancellationToken, SubscriptionData? filter = null)
     {
         var header = new PullMessageRequestHeader
@@ -249,9 +252,12 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
             Subscription = filter?.SubString ?? "*",
             ExpressionType = filter?.ExpressionType ?? "TAG",
         };
-        var fields = header.ToExtFields().For(queue.BrokerName);
-        var answer = await AskAsync(address, RequestCode.PullMessage, fields, cancellationToken).ConfigureAwait(false);
-        return MessagePuller.Read(address, answer);
+        var request = Request(RequestCode.PullMessage, header.ToExtFields().For(queue.BrokerName), default);
+        var timeout = PullTime + client.Connection.Options.RequestTimeout;
+        return client.Probes.RunAsync(address, PullAsync, cancellationToken);
+
+        async ValueTask<PullResult> PullAsync() => MessagePuller.Read(address, await client.Connection
+            .AskAsync(address, request, timeout, client.SilentBrokers.ForPull(), cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Acquires or renews locks at one broker and returns the queues that are locked for this client.</summary>

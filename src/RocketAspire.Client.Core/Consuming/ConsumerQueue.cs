@@ -30,6 +30,8 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
     public MessageQueue Queue { get; } = queue;
 
+    public bool IsOrdered { get; init; }
+
     public CancellationTokenSource Fetching { get; } = new();
 
     public bool IsDropped => Volatile.Read(ref _dropped);
@@ -60,9 +62,6 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
     /// <summary>Orderly only: when the broker last confirmed the lock, as a timestamp of the monotonic clock; 0: not locked.</summary>
     public long LockedAt { get; set; }
-
-    /// <summary>Orderly only: another member has the lock, and would skip the messages that replace a lost tail.</summary>
-    public bool IsReadWithoutLock { get; set; }
 
     /// <summary>The offset of the next pull; -1 while unknown.</summary>
     public long NextOffset

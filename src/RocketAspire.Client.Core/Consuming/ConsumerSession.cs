@@ -15,6 +15,8 @@ internal sealed class ConsumerSession : GroupSession
     private readonly Rebalancer? _rebalancer;
     private readonly WakeableLoop _persist;
     private readonly WakeableLoop? _renew;
+    private readonly QueueClaims? _claims;
+    private readonly WakeableLoop? _checkClaims;
     private readonly WakeableLoop? _popRetries;
     private readonly DuplicateIdWatch _duplicateIds;
     private readonly Action<ConsumerQueue> _arrived;
@@ -30,28 +32,34 @@ internal sealed class ConsumerSession : GroupSession
     {
         _arrived = arrived;
         _logger = logger;
-        Locks = settings is { Orderly: true, Model: MessageModel.Clustering }
-            ? new QueueLocks(Calls, client.Time, client.FailureLog)
-            : null;
+        if (settings is { Orderly: not false, Model: MessageModel.Clustering })
+        {
+            Locks = new QueueLocks(Calls, client.Time, client.FailureLog);
+            _claims = new QueueClaims(Calls, client.Time, logger);
+            _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
+            _checkClaims = new WakeableLoop("looking for claims on queues", CheckClaimsAsync, client.Time, logger);
+        }
+
         _duplicateIds = new DuplicateIdWatch(client, Calls, logger);
         var buffered = new BufferedBytes();
         var events = new AssignmentEvents(
             settings.QueuesAssigned, settings.QueuesRevoked, settings.AssignmentTimeout, client.Time, logger);
-        Queues = new AssignedQueues(
-            Offsets, Locks, queue => new ConsumerQueue(queue, Pauses, buffered), FetchAsync, events, Rebalance, logger)
+        ConsumerQueue Create(MessageQueue queue) => new(queue, Pauses, buffered) { IsOrdered = Order.IsOrdered };
+        Queues = new AssignedQueues(Offsets, Locks, Create, FetchAsync, events, Rebalance, logger)
         {
             Group = settings.Group,
+            Order = Order,
         };
         if (settings.Rebalance is { } rebalance)
         {
             _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger)
             {
                 Tails = Tails,
+                Claims = _claims,
             };
         }
 
         _persist = new WakeableLoop("storing progress", PersistRegularlyAsync, client.Time, logger);
-        if (Locks is not null) _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
         if (settings is { ConsumeType: "CONSUME_PASSIVELY", Model: MessageModel.Clustering, ReadsPopRetries: false })
         {
             var watch = new PopRetryWatch(client, Calls, () => Subscriptions, settings.PersistInterval, logger);
@@ -105,6 +113,8 @@ internal sealed class ConsumerSession : GroupSession
         if (_rebalancer is not null) await _rebalancer.DisposeAsync().ConfigureAwait(false);
         if (_popRetries is not null) await _popRetries.DisposeAsync().ConfigureAwait(false);
         Queues.StopFetching();
+        if (_checkClaims is not null) await _checkClaims.DisposeAsync().ConfigureAwait(false);
+        if (_claims is not null) await _claims.WithdrawAllAsync().ConfigureAwait(false);
     }
 
     /// <summary>Persists the progress, releases all queues and leaves the group.</summary>
@@ -158,6 +168,7 @@ internal sealed class ConsumerSession : GroupSession
         _rebalancer?.Start();
         _persist.Start(Settings.PersistInterval);
         _renew?.Start(QueueLocks.RenewInterval);
+        _checkClaims?.Start(QueueClaims.ShortestPause);
         _popRetries?.Start(Settings.PersistInterval);
         return default;
     }
@@ -174,23 +185,43 @@ internal sealed class ConsumerSession : GroupSession
     {
         var held = Queues.Locked.ToList();
         var began = Client.Time.GetTimestamp();
-        foreach (var lost in await Locks!.TryLockAsync(held, cancellationToken).ConfigureAwait(false))
-        {
-            Log.LockLost(_logger, lost.Queue);
-            Queues.Abandon(lost);
-        }
-
+        foreach (var lost in await Locks!.TryLockAsync(held, cancellationToken).ConfigureAwait(false)) LoseLock(lost);
         foreach (var queue in Queues.All) _arrived(queue);
         // A lock that wasn't renewed would expire before the regular next round.
         return Queues.Locked.All(queue => queue.LockedAt >= began) ? QueueLocks.RenewInterval : TimeSpan.FromSeconds(1);
     }
 
+    private async ValueTask<bool> ConfirmLockAsync(ConsumerQueue queue, CancellationToken cancellationToken)
+    {
+        var locked = await Calls.LockAsync(queue.Queue.BrokerName, [queue.Queue], cancellationToken).ConfigureAwait(false);
+        if (!locked.Contains(queue.Queue) && !queue.IsDropped) LoseLock(queue);
+        return !queue.IsDropped;
+    }
+
+    private void LoseLock(ConsumerQueue queue)
+    {
+        Log.LockLost(_logger, queue.Queue);
+        Queues.Abandon(queue);
+    }
+
+    private async Task<TimeSpan> CheckClaimsAsync(CancellationToken cancellationToken)
+    {
+        if (await _claims!.CheckAsync(Queues.Locked, cancellationToken).ConfigureAwait(false)) Rebalance();
+        return QueueClaims.ShortestPause;
+    }
+
+    private bool MayFetch(ConsumerQueue queue) => queue.IsOrdered ? Locks?.MayRead(queue) != false : !Order.IsOrdered;
+
     private Task FetchAsync(ConsumerQueue queue)
     {
         var subscription = SubscriptionOf(queue.Queue.Topic) ?? new SubscriptionData { Topic = queue.Queue.Topic };
-        Func<ConsumerQueue, bool> mayFetch = Locks is { } locks ? locks.MayRead : static _ => true;
         var cursor = new QueueCursor(queue, Settings.Fetch, Offsets, Starts, Tails.Of(queue.Queue), Calls);
         var intake = new QueueIntake(queue, Settings.Fetch, subscription, Offsets, Counters, _arrived);
-        return new QueueFetcher(Client, Settings.Fetch, subscription, cursor, intake, mayFetch, _logger).RunAsync();
+        var fetcher = new QueueFetcher(Client, Settings.Fetch, subscription, cursor, intake, MayFetch, _logger)
+        {
+            Order = Order,
+            ConfirmLock = queue.IsOrdered && Locks is not null ? ConfirmLockAsync : null,
+        };
+        return fetcher.RunAsync();
     }
 }

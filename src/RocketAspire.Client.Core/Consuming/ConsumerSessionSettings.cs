@@ -10,7 +10,8 @@ internal sealed record ConsumerSessionSettings
 
     public required MessageModel Model { get; init; }
 
-    public bool Orderly { get; init; }
+    /// <summary>Null: the member follows its group.</summary>
+    public bool? Orderly { get; init; } = false;
 
     /// <summary>CONSUME_PASSIVELY, CONSUME_ACTIVELY or CONSUME_POP.</summary>
     public required string ConsumeType { get; init; }
@@ -65,7 +66,7 @@ internal sealed record ConsumerSessionSettings
                 options.PrefetchCount,
                 options.PrefetchBytes,
                 options.TotalPrefetchBytes,
-                options.Orderly ? int.MaxValue : options.PrefetchSpan,
+                options.PrefetchSpan,
                 options.PollTimeout,
                 NotesProgress: true,
                 CommitsByPull: clustering,
@@ -97,7 +98,8 @@ internal sealed record ConsumerSessionSettings
         {
             Group = group,
             Model = MessageModel.Clustering,
-            Orderly = options.Orderly,
+            // Lite topics always arrive in order.
+            Orderly = options.LiteParent is null ? options.Orderly : options.Orderly ?? false,
             ConsumeType = "CONSUME_POP",
             Subscriptions = SubscriptionBuilder.Build(wanted, options.Namespace, retryGroup, options.Time),
             InvisibleTime = options.InvisibleTime,

@@ -114,10 +114,10 @@ internal sealed class DeliveryPool<TQueue>
                 continue;
             }
 
-            var messages = queue.Take(_options.ConsumeBatchSize, _options.Orderly);
+            var messages = queue.Take(_options.ConsumeBatchSize, queue.IsOrdered);
             if (messages.Count == 0) continue;
             if (messages.Count > 1 && _options.Routes is { } routes) messages = OfOneHandler(queue, messages, routes);
-            if (!_options.Orderly) Offer(queue);
+            if (!queue.IsOrdered) Offer(queue);
             bool isReplaced;
             try
             {
@@ -129,7 +129,7 @@ internal sealed class DeliveryPool<TQueue>
             }
 
             // During the call no other worker could take messages of this queue, even if it was scheduled.
-            if (_options.Orderly) Offer(queue);
+            if (queue.IsOrdered) Offer(queue);
             if (isReplaced) return;
         }
     }
@@ -138,7 +138,7 @@ internal sealed class DeliveryPool<TQueue>
     private List<RocketMQReceivedMessage> OfOneHandler(TQueue queue, List<RocketMQReceivedMessage> messages, IHandlerRoutes routes)
     {
         var handler = routes.OptionsOf(messages[0]);
-        var own = _options.Orderly ? messages.TakeWhile(IsOwn) : messages.Where(IsOwn);
+        var own = queue.IsOrdered ? messages.TakeWhile(IsOwn) : messages.Where(IsOwn);
         List<RocketMQReceivedMessage> kept = [.. own.Take(handler?.ConsumeBatchSize ?? 1)];
         if (kept.Count < messages.Count) queue.Return([.. messages.Except(kept)]);
         return kept;
@@ -146,7 +146,7 @@ internal sealed class DeliveryPool<TQueue>
         bool IsOwn(RocketMQReceivedMessage message) => ReferenceEquals(routes.OptionsOf(message), handler);
     }
 
-    private bool MayDeliver(TQueue queue) => !queue.IsPausedByConsumer && (!_options.Orderly || _policy.MayDeliver(queue));
+    private bool MayDeliver(TQueue queue) => !queue.IsPausedByConsumer && (!queue.IsOrdered || _policy.MayDeliver(queue));
 
     /// <summary>True: the handler exceeded its timeout, and another worker has replaced this one.</summary>
     private async ValueTask<bool> DeliverAsync(Worker worker, TQueue queue, List<RocketMQReceivedMessage> messages)
@@ -199,7 +199,7 @@ internal sealed class DeliveryPool<TQueue>
             delivery.IsOverdue = true;
             if (Running.Count(static running => running.IsReplaced) < _options.Concurrency * MaxHungPerWorker) Replace(delivery);
             var (message, limitMs) = (delivery.Messages[0].MessageId, (long)_options.ConsumeTimeout.TotalMilliseconds);
-            if (_options.Orderly)
+            if (delivery.Queue.IsOrdered)
             {
                 // The order requires that the queue waits until the handler ends.
                 Log.QueueWaitsForHandler(_logger, message, delivery.Queue.Queue, limitMs);

@@ -22,7 +22,6 @@ internal abstract class GroupSession
     private readonly ConcurrentDictionary<string, SubscriptionData> _subscriptions = new(StringComparer.Ordinal);
     private readonly bool _ownsClient;
     private readonly ILogger _logger;
-    private readonly DeclaredOrderCheck _order;
 
     /// <param name="readsWholeTopics">False: the application selects single queues or Lite topics, so the group stores no starts.</param>
     protected GroupSession(RocketMQClient client, bool ownsClient, ConsumerSessionSettings settings, bool readsWholeTopics, ILogger logger)
@@ -37,7 +36,7 @@ internal abstract class GroupSession
         Offsets = settings.Model == MessageModel.Broadcasting ? new LocalOffsetStore(settings.OffsetFile, logger)
             : new RemoteOffsetStore(Calls, Tails, client.FailureLog, yields: settings.Fetch.CommitsByPull);
         Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics, logger);
-        _order = new DeclaredOrderCheck(this, logger);
+        Order = new GroupOrder(client, Calls, settings.Orderly, Rebalance, logger);
     }
 
     public RocketMQClient Client { get; }
@@ -51,6 +50,8 @@ internal abstract class GroupSession
     public IOffsetStore Offsets { get; }
 
     public QueueStarts Starts { get; }
+
+    public GroupOrder Order { get; }
 
     protected TailWatches Tails { get; }
 
@@ -98,7 +99,6 @@ internal abstract class GroupSession
         }
 
         foreach (var subscription in Subscriptions) _ = Starts.FixAsync(subscription.Topic);
-        _order.Start();
         ClientTelemetry.Add(this);
     }
 
@@ -203,7 +203,6 @@ internal abstract class GroupSession
     /// <summary>Tells the brokers that this member has gone.</summary>
     protected Task UnregisterAsync()
     {
-        _order.End();
         ClientTelemetry.Remove(this);
         Client.Groups.Remove(Member);
         return Client.Heartbeats.UnregisterAsync(null, Settings.Group, CancellationToken.None);

@@ -5,6 +5,9 @@ internal interface IDeliveryQueue
 {
     MessageQueue Queue { get; }
 
+    /// <summary>Handlers get its messages one call at a time. A member that finds its group ordered replaces its queues.</summary>
+    bool IsOrdered { get; }
+
     /// <summary>The application has paused the consumer, the topic or the queue.</summary>
     bool IsPausedByConsumer { get; }
 

@@ -21,6 +21,11 @@ internal sealed class MessageHandler(
     /// <summary>The consumer stops. A call that fails because of that leaves its messages unfinished, and uses up no retry.</summary>
     public bool IsStopping { get => _isStopping; set => _isStopping = value; }
 
+    /// <summary>The order of the consumer's session, which is created after its handler.</summary>
+    public GroupOrder? Order { get; set; }
+
+    private bool IsOrdered => Order?.IsOrdered == true;
+
     public async ValueTask<(ConsumeResult Result, Exception? Error)> CallAsync(
         IReadOnlyList<RocketMQReceivedMessage> messages,
         CancellationToken cancellationToken
@@ -31,7 +36,7 @@ internal sealed class MessageHandler(
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null
-            : new DeliveryObservation(group, client.ClientId, messages, options.Orderly)
+            : new DeliveryObservation(group, client.ClientId, messages, IsOrdered)
             {
                 Namespace = options.Namespace ?? "",
                 Model = options.MessageModel,
@@ -58,7 +63,7 @@ internal sealed class MessageHandler(
         catch (Exception e)
         {
             await LogFailureAsync(messages[0], e).ConfigureAwait(false);
-            (result, error) = (options.Orderly ? ConsumeResult.Suspend : ConsumeResult.RetryLater, e);
+            (result, error) = (IsOrdered ? ConsumeResult.Suspend : ConsumeResult.RetryLater, e);
         }
 
         interception?.End(result, error);
@@ -70,7 +75,7 @@ internal sealed class MessageHandler(
     private async Task LogFailureAsync(RocketMQReceivedMessage message, Exception failure)
     {
         if (!logger.IsEnabled(LogLevel.Warning)) return;
-        var next = await _outlook.OfAsync(message).ConfigureAwait(false);
+        var next = await _outlook.OfAsync(message, Order).ConfigureAwait(false);
         Log.HandlerFailed(logger, message.MessageId, message.Queue, message.ReconsumeTimes, options.Group, next, failure);
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 
@@ -9,30 +10,32 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 internal sealed class OrderlyResultPolicy(
     RocketMQConsumerOptions options,
-    IOffsetStore offsets,
-    QueueLocks? locks,
+    ConsumerSession session,
     SendBack sendBack,
-    ConsumerCounters counters,
-    TimeProvider time,
     ILogger logger
 ) : IResultPolicy<ConsumerQueue>
 {
-    public bool MayDeliver(ConsumerQueue queue) => locks is null || locks.MayRead(queue);
+    private readonly TimeProvider _time = session.Client.Time;
+    private readonly OrderedRetries _retries = new(session.Client, options, session.Settings.Group, session.Order);
+    private readonly ConditionalWeakTable<RocketMQReceivedMessage, StrongBox<long>> _failingSince = [];
+
+    public bool MayDeliver(ConsumerQueue queue) => session.Locks?.MayRead(queue) != false;
 
     public async ValueTask ApplyAsync(ConsumerQueue queue, List<RocketMQReceivedMessage> messages, ConsumeResult result, Exception? error,
         TimeSpan took, DeliveryPool<ConsumerQueue> pool)
     {
-        counters.Consumed(messages[0].Topic, messages.Count, result.Action == ConsumeAction.Success, took);
+        session.Counters.Consumed(messages[0].Topic, messages.Count, result.Action == ConsumeAction.Success, took);
         // The lock is held until the handler ends, so its success counts even when the queue is being released.
         var done = messages;
         List<RocketMQReceivedMessage> again = [];
         if (!result.IsSuccessForAll) (done, again) = await MoveDeadLettersAsync(queue, messages, result, error).ConfigureAwait(false);
-        queue.Finish(done, offsets, evenIfDropped: MayDeliver(queue));
+        queue.Finish(done, session.Offsets, evenIfDropped: MayDeliver(queue));
         if (again.Count == 0) return;
+        var pause = OrderedRetries.PauseAfter(again[0].ReconsumeTimes, result, options);
         foreach (var message in again) message.ReconsumeTimes++;
         queue.IsSuspended = true;
         queue.Return(again);
-        DelayedAction.Run(time, result.SuspendFor ?? result.PauseOr(options.SuspendTime), () =>
+        DelayedAction.Run(_time, pause, () =>
         {
             queue.IsSuspended = false;
             pool.Offer(queue);
@@ -67,7 +70,9 @@ internal sealed class OrderlyResultPolicy(
             return isDeadLetter;
         }
 
-        var isGivenUp = isDeadLetter || message.ReconsumeTimes >= (options.MaxReconsumeTimes ?? int.MaxValue);
+        var since = _failingSince.GetValue(message, _ => new(_time.GetTimestamp())).Value;
+        var isGivenUp = isDeadLetter
+            || await _retries.AreUsedUpAsync(queue.Queue, message.ReconsumeTimes, since, result).ConfigureAwait(false);
         return isGivenUp && await sendBack.TryAsync(message, 0, deadLetter: true, result.ReasonOr(error)).ConfigureAwait(false);
     }
 }

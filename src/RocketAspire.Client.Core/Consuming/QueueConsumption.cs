@@ -18,10 +18,9 @@ internal sealed class QueueConsumption : IConsumption
             client, ownsClient, ConsumerSessionSettings.Of(options, group), queue => _pool!.Offer(queue),
             (message, token) => handler.CallAsync([message], token), logger);
         var sendBack = new SendBack(client, options.MaxReconsumeTimes, group, logger);
-        IResultPolicy<ConsumerQueue> policy = options.Orderly
-            ? new OrderlyResultPolicy(options, _session.Offsets, _session.Locks, sendBack, _session.Counters, client.Time, logger)
-            : new ConcurrentResultPolicy(options, _session.Offsets, sendBack, _session.Counters, client.Time, logger);
-        _pool = new(options, handler, policy, client.Time, logger, overloadChanged);
+        var ordered = new OrderlyResultPolicy(options, _session, sendBack, logger);
+        var concurrent = new ConcurrentResultPolicy(options, _session.Offsets, sendBack, _session.Counters, client.Time, logger);
+        _pool = new(options, handler, new PolicyOfQueue(ordered, concurrent), client.Time, logger, overloadChanged);
     }
 
     public GroupSession Session => _session;
@@ -46,4 +45,15 @@ internal sealed class QueueConsumption : IConsumption
     }
 
     public ValueTask LeaveAsync() => _session.LeaveAsync();
+
+    private sealed class PolicyOfQueue(OrderlyResultPolicy ordered, ConcurrentResultPolicy concurrent) : IResultPolicy<ConsumerQueue>
+    {
+        public bool MayDeliver(ConsumerQueue queue) => Of(queue).MayDeliver(queue);
+
+        public ValueTask ApplyAsync(
+            ConsumerQueue queue, List<RocketMQReceivedMessage> messages, ConsumeResult result, Exception? error, TimeSpan took,
+            DeliveryPool<ConsumerQueue> pool) => Of(queue).ApplyAsync(queue, messages, result, error, took, pool);
+
+        private IResultPolicy<ConsumerQueue> Of(ConsumerQueue queue) => queue.IsOrdered ? ordered : concurrent;
+    }
 }

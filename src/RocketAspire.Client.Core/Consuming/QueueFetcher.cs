@@ -80,7 +80,14 @@ internal sealed class QueueFetcher(
     private long _avoidedSince;
     private TimeSpan _avoidance = FirstAvoidance;
     private bool _hasFailed;
+    private NodeConnection? _lockedAt;
+    private bool _wasInterrupted;
     private long _answeredAt = client.Time.GetTimestamp();
+
+    public required GroupOrder Order { get; init; }
+
+    /// <summary>Asks the master for the queue's lock again. False: the queue is dropped. Null: the queue needs no lock.</summary>
+    public required Func<ConsumerQueue, CancellationToken, ValueTask<bool>>? ConfirmLock { get; init; }
 
     private string Work => FailureLog.Reading(settings.Group, _name.Topic, _name.BrokerName);
 
@@ -97,6 +104,7 @@ internal sealed class QueueFetcher(
         {
             try
             {
+                if (_queue.NextOffset < 0) await Order.LearnAsync(_name.BrokerName).WaitAsync(stop).ConfigureAwait(false);
                 var mayBegin = mayFetch(_queue);
                 // Also in a paused queue, so that messages which arrive during the pause aren't before the start of a new group.
                 if (mayBegin && _queue.NextOffset < 0) await cursor.BeginAsync(stop).ConfigureAwait(false);
@@ -108,7 +116,7 @@ internal sealed class QueueFetcher(
                     continue;
                 }
 
-                var room = _queue.WaitForRoomAsync(settings.MaxCount, settings.MaxBytes, settings.MaxSpan);
+                var room = _queue.WaitForRoomAsync(settings.MaxCount, settings.MaxBytes, _queue.IsOrdered ? int.MaxValue : settings.MaxSpan);
                 if (!room.IsCompleted) await room.ConfigureAwait(false);
                 else if (!_queue.IsDropped) await PullAsync(stop).ConfigureAwait(false);
             }
@@ -119,8 +127,8 @@ internal sealed class QueueFetcher(
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 // A start at the first message misses nothing, however late the broker answers.
-                if (e is OffsetAtMasterException || (Failures.IsTransport(e) && settings.From == ConsumeFromWhere.FirstOffset))
-                    _queue.SetStarted();
+                var isLate = Failures.IsTransport(e) || e is RocketMQResponseException { Code: ResponseCode.SubscriptionGroupNotExist };
+                if (e is OffsetAtMasterException || (isLate && settings.From == ConsumeFromWhere.FirstOffset)) _queue.SetStarted();
                 if (!await RecoverAsync(e, stop).ConfigureAwait(false)) return;
             }
             catch (Exception e) when (!_queue.IsDropped)
@@ -134,6 +142,7 @@ internal sealed class QueueFetcher(
     private async ValueTask PullAsync(CancellationToken cancellationToken)
     {
         var node = ChooseNode();
+        if (node.IsMaster && !await HasLockAtAsync(node, cancellationToken).ConfigureAwait(false)) return;
         // A proxy hides a broker's restart from a consumer that sends it neither pulls nor commits meanwhile.
         var wasAbsent = !settings.CommitsByPull && !_hasFailed && client.Time.GetElapsedTime(_answeredAt) > LongestSafeBreak;
         if (wasAbsent && await client.Connection.Proxies.IsProxyAsync(node.Address, cancellationToken).ConfigureAwait(false))
@@ -172,6 +181,15 @@ internal sealed class QueueFetcher(
             await CorrectAsync(asked, result, cancellationToken).ConfigureAwait(false);
         else if (intake.Take(asked, result, client.Time.GetElapsedTime(started)))
             cursor.Tail.Pass(node, asked, result, subscription, started, standsIn);
+    }
+
+    /// <summary>A master that has restarted or changed knows no locks, and may have given this one to another member.</summary>
+    private async ValueTask<bool> HasLockAtAsync(NodeConnection master, CancellationToken cancellationToken)
+    {
+        var isInDoubt = _wasInterrupted || master != (_lockedAt ?? master);
+        if (isInDoubt && ConfirmLock is not null && !await ConfirmLock(_queue, cancellationToken).ConfigureAwait(false)) return false;
+        (_lockedAt, _wasInterrupted) = (master, false);
+        return true;
     }
 
     private NodeConnection ChooseNode()
@@ -270,6 +288,7 @@ internal sealed class QueueFetcher(
         try
         {
             if (Failures.IsTransient(failure)) cursor.Tail.Interrupted();
+            _wasInterrupted |= Failures.IsTransient(failure);
             NoteFailure(failure);
             var first = _avoided is null;
             if (Failures.IsTransport(failure)) Avoid(_reading);

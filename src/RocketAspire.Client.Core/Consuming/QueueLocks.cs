@@ -15,8 +15,7 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, Fa
     public static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(30);
 
-    public bool MayRead(ConsumerQueue queue) =>
-        queue.IsReadWithoutLock || (queue.LockedAt != 0 && time.GetElapsedTime(queue.LockedAt) < TrustedFor);
+    public bool MayRead(ConsumerQueue queue) => queue.LockedAt != 0 && time.GetElapsedTime(queue.LockedAt) < TrustedFor;
 
     /// <summary>Sets <see cref="ConsumerQueue.LockedAt"/> of the locked queues. Returns the queues whose lock a broker refused.</summary>
     public async ValueTask<List<ConsumerQueue>> TryLockAsync(IReadOnlyCollection<ConsumerQueue> queues, CancellationToken cancellationToken)

@@ -4,14 +4,15 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>A message that a consumer has read. Its store time and its place in the log tell it from another one at its offset.</summary>
+/// <summary>A message that a consumer has read. Its times and its checksum tell it from another one at its offset.</summary>
+/// <param name="PhysicalOffset">Only a hint, because tiered storage and compaction change it.</param>
 /// <param name="SeenAt">A timestamp of the consumer's monotonic clock.</param>
-internal readonly record struct SeenMessage(long Offset, long PhysicalOffset, long StoredMs, long SeenAt)
+internal readonly record struct SeenMessage(long Offset, long PhysicalOffset, long StoredMs, long BornMs, long BodyCrc, long SeenAt)
 {
     public static SeenMessage Of(MessageRecord record, long seenAt) =>
-        new(record.QueueOffset, record.PhysicalOffset, record.StoreTimestamp, seenAt);
+        new(record.QueueOffset, record.PhysicalOffset, record.StoreTimestamp, record.BornTimestamp, record.BodyCrc, seenAt);
 
-    public bool Is(MessageRecord record) => record.PhysicalOffset == PhysicalOffset && record.StoreTimestamp == StoredMs;
+    public bool Is(MessageRecord record) => record.StoreTimestamp == StoredMs && record.BornTimestamp == BornMs && record.BodyCrc == BodyCrc;
 }
 
 /// <summary>How far a consumer has read a queue, and what it knows about the messages before that offset.</summary>

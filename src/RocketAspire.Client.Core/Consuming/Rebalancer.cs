@@ -52,6 +52,9 @@ internal sealed class Rebalancer : IAsyncDisposable
 
     public required TailWatches Tails { get; init; }
 
+    /// <summary>Null: the member never locks queues.</summary>
+    public required QueueClaims? Claims { get; init; }
+
     public SettledTopics Settled { get; } = new();
 
     /// <inheritdoc cref="ConsumerGroupCalls.WhyMissingAsync"/>
@@ -135,6 +138,7 @@ internal sealed class Rebalancer : IAsyncDisposable
         }
 
         _missing.Remove(topic);
+        await _queues.Order.TryLearnAsync(queues.Readable).WaitAsync(cancellationToken).ConfigureAwait(false);
         if (_settings.Model == MessageModel.Broadcasting)
         {
             if (!await _queues.SetAsync(topic, queues.Readable, cancellationToken).ConfigureAwait(false)) return false;
@@ -175,7 +179,10 @@ internal sealed class Rebalancer : IAsyncDisposable
         string topic, IReadOnlyCollection<MessageQueue> own, IReadOnlyCollection<MessageQueue> reread, CancellationToken cancellationToken)
     {
         var work = $"taking over queues of {topic} in group {_calls.Group}";
-        var hasAll = await _queues.SetAsync(topic, own, reread, cancellationToken).ConfigureAwait(false);
+        var unclaimed = own.Where(queue => Claims?.IsClaimed(queue) != true).ToList();
+        var hasAll = await _queues.SetAsync(topic, unclaimed, reread, cancellationToken).ConfigureAwait(false);
+        if (Claims is not null && _queues.Order.IsOrdered)
+            await Claims.SetAsync(topic, [.. reread.Where(queue => _queues.Find(queue) is null)], cancellationToken).ConfigureAwait(false);
         if (hasAll) _client.FailureLog.Ended(work);
         else _client.FailureLog.Failed(work, "their last owner hasn't released them. The lock of a killed member ends within a minute");
         return hasAll;

@@ -27,6 +27,24 @@ internal sealed class RetryDelays(RocketMQClient client)
         return Array.IndexOf(levels, levels.Where(ms => ms >= delay.TotalMilliseconds).DefaultIfEmpty(-1).Min()) + 1;
     }
 
+    /// <summary>Returns the sum of the delays before so many retries.</summary>
+    public async ValueTask<double> TotalMsAsync(MessageQueue queue, int retries)
+    {
+        long[] levels = [];
+        try
+        {
+            levels = await _levels.OfAsync(queue).ConfigureAwait(false);
+        }
+        catch (Exception e) when (Failures.IsCluster(e))
+        {
+            // The default levels apply.
+        }
+
+        if (levels is []) levels = DelayLevelText.Parse(DelayLevelText.Default)!;
+        var growing = levels.Skip(SendBack.FirstRetryLevel - 1).Take(retries).ToList();
+        return growing.Sum() + ((double)levels[^1] * (retries - growing.Count));
+    }
+
     private static async Task<(bool, TimeSpan)> AskForTimersAsync(RocketMQClient client, MessageQueue queue)
     {
         var (connection, address) = (client.Connection, MasterOf(client, queue));

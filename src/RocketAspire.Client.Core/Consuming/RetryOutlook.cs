@@ -13,26 +13,37 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
 
     private readonly RetryLimit _limit = new(client, group, options.MaxReconsumeTimes);
 
-    public async Task<string> OfAsync(RocketMQReceivedMessage message)
+    public async Task<string> OfAsync(RocketMQReceivedMessage message, GroupOrder? order)
     {
         var isBroadcast = options.MessageModel == MessageModel.Broadcasting;
-        if (isBroadcast && !options.Orderly) return "a broadcasting group has no retries";
-
-        var limit = isBroadcast ? null
-            : options.Orderly ? options.MaxReconsumeTimes
-            : await LimitAsync(message.Queue).ConfigureAwait(false);
-        if (message.ReconsumeTimes >= limit) return $"its {limit} retries are used up, so it becomes a dead letter";
-
-        var retry = message.ReconsumeTimes + 1;
-        if (options.Orderly)
+        if (order is { IsOrdered: true })
         {
-            var pause = options.SuspendTime.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-            return $"retry {retry} {(limit is null ? "without a limit" : $"of {limit}")} follows in {pause} s, and its queue waits";
+            var own = order.IsDeclared ? await LimitAsync(message.Queue).ConfigureAwait(false) : options.MaxReconsumeTimes;
+            return InOrder(message.ReconsumeTimes, isBroadcast ? null : own);
         }
 
+        if (isBroadcast) return "a broadcasting group has no retries";
+
+        var limit = await LimitAsync(message.Queue).ConfigureAwait(false);
+        if (message.ReconsumeTimes >= limit) return UsedUp(limit);
+
+        var retry = message.ReconsumeTimes + 1;
         var delay = DefaultDelays[Math.Min(SendBack.FirstRetryLevel + message.ReconsumeTimes, DefaultDelays.Length) - 1];
         var most = limit is null ? $"the group's limit ({RetryLimit.Default} by default)" : $"{limit}";
         return $"retry {retry} of {most} follows in {delay}, with the broker's default delays";
+    }
+
+    private static string UsedUp(int? limit) => $"its {limit} retries are used up, so it becomes a dead letter";
+
+    private string InOrder(int retries, int? limit)
+    {
+        var countsRetries = options.SuspendTime is not null || limit == 0;
+        if (countsRetries && retries >= limit) return UsedUp(limit);
+        var seconds = OrderedRetries.PauseAfter(retries, ConsumeResult.Suspend, options).TotalSeconds;
+        var next = $"follows in {seconds.ToString("0.###", CultureInfo.InvariantCulture)} s, and its queue waits";
+        return limit is null ? $"retry {retries + 1} without a limit {next}"
+            : countsRetries ? $"retry {retries + 1} of {limit} {next}"
+            : $"retry {retries + 1} {next}, until it has failed for as long as {limit} retries take in a plain group";
     }
 
     private async Task<int?> LimitAsync(MessageQueue queue)

@@ -50,7 +50,7 @@ internal abstract class SessionMember(GroupSession session, DirectHandler? direc
             Properties = new Dictionary<string, string>
             {
                 ["PROP_CLIENT_VERSION"] = RocketMQVersion.CurrentName,
-                ["PROP_CONSUMEORDERLY"] = session.Settings.Orderly ? "true" : "false",
+                ["PROP_CONSUMEORDERLY"] = session.Order.IsOrdered ? "true" : "false",
                 ["PROP_CONSUMER_START_TIMESTAMP"] = _startedMs.ToString(CultureInfo.InvariantCulture),
                 ["PROP_CONSUME_TYPE"] = session.Settings.ConsumeType,
                 ["PROP_NAMESERVER_ADDR"] = string.Join(';', session.Client.Connection.NameServers),
@@ -77,7 +77,7 @@ internal abstract class SessionMember(GroupSession session, DirectHandler? direc
         var outcome = error is not null ? "CR_THROW_EXCEPTION" : result.Action == ConsumeAction.Success ? "CR_SUCCESS" : "CR_LATER";
         var tookMs = (long)session.Client.Time.GetElapsedTime(started).TotalMilliseconds;
         return new(
-            session.Settings.Orderly,
+            session.Order.IsOrdered,
             AutoCommit: true,
             outcome,
             error is null ? null : $"{error.GetType().Name}: {error.Message}",

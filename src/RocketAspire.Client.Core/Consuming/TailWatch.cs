@@ -189,21 +189,33 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
     private async ValueTask<ReadPosition?> LearnAsync(NodeConnection node, long offset, CancellationToken cancellationToken)
     {
         if (offset == 0) return ReadPosition.AtBeginning(offset);
-        PullResult answer;
-        try
+        var answer = await TryReadAsync(node, offset - 1, cancellationToken).ConfigureAwait(false);
+        if (answer is null)
         {
-            answer = await Probe(node).ReadAsync(offset - 1, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RocketMQResponseException e) when (e.Code == ResponseCode.SystemError)
-        {
-            // The message may be damaged, which must not stop a consumer that has passed it.
-            return ReadPosition.AtBeginning(offset);
+            // A proxy gives the same error for a broker that it can't reach. This request then fails too, and the consumer tries again.
+            await calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
+            answer = await TryReadAsync(node, offset - 1, cancellationToken).ConfigureAwait(false);
         }
 
+        // The message is damaged, which must not stop a consumer that has passed it.
+        if (answer is null) return ReadPosition.AtBeginning(offset);
         if (QueueProbe.MessageAt(offset - 1, answer) is { } last) return ReadPosition.After(SeenMessage.Of(last, time.GetTimestamp()));
         if (offset <= answer.MaxOffset) return node.IsMaster || offset <= answer.MinOffset ? ReadPosition.AtBeginning(offset) : null;
         // The offset lies beyond the queue. Whether the node lags or has lost the tail, what it stores from now on is new to the group.
         return new ReadPosition(offset, null, 0, time.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    /// <summary>Null: the node answers with a general error.</summary>
+    private async ValueTask<PullResult?> TryReadAsync(NodeConnection node, long offset, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Probe(node).ReadAsync(offset, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e is { Code: ResponseCode.SystemError, IsTransient: true })
+        {
+            return null;
+        }
     }
 
     private void Report(ReadPosition position, long next)

@@ -9,8 +9,8 @@ namespace RocketAspire.Client.Consuming;
 /// or a deleted topic takes the queue away, and its next owner can't tell that the stored offset lies behind new messages.
 /// </summary>
 /// <remarks>
-/// After a loss, the member reads such a queue beside its owner for at least 10 s, if need be without the lock of an ordered queue. The
-/// owner may have passed these messages, so their order is broken anyway, and only an administrator could move it back.
+/// After a loss, the member reads such a queue beside its owner for at least 10 s, because only an administrator could move the owner back.
+/// In an ordered group it first gets the lock, through <see cref="QueueClaims"/>.
 /// </remarks>
 internal sealed class TailWatches(RocketMQClient client, ConsumerGroupCalls calls, ILogger logger)
 {

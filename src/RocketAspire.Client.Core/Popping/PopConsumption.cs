@@ -76,7 +76,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
         foreach (var lease in _keeper.All.ToList())
         {
             // A handler that still runs keeps its ordered queue from the other members for the rest of the invisible time.
-            if (_options.Orderly && left.Contains(lease.Message)) _inbox.Release(lease);
+            if (lease.IsInOrder && left.Contains(lease.Message)) _inbox.Release(lease);
             else _inbox.GiveBack(lease);
         }
 

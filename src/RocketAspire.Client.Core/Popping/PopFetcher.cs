@@ -42,13 +42,14 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
     /// </summary>
     private async Task<int> PopAsync(int queueId, bool waits, CancellationToken stop)
     {
-        var most = waits ? 0 : options.Orderly ? 1 : Math.Min(options.PullBatchSize, PopSource.MaxMessages);
+        var isOrdered = session.IsInOrder;
+        var most = waits ? 0 : isOrdered ? 1 : Math.Min(options.PullBatchSize, PopSource.MaxMessages);
         var reserved = await inbox.ReserveAsync(most, stop).ConfigureAwait(false);
         // A pause may have begun during the wait for room.
         var isWanted = source.Queues.Where(queue => queueId < 0 || queue.QueueId == queueId).All(inbox.Wants) && !source.IsRetired;
-        var max = options.Orderly ? options.PullBatchSize : Math.Max(1, reserved);
+        var max = isOrdered ? options.PullBatchSize : Math.Max(1, reserved);
         var wait = waits ? _wait : TimeSpan.Zero;
-        var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, options.Orderly) : Task.FromResult<List<PopLease>>([]));
+        var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, isOrdered) : Task.FromResult<List<PopLease>>([]));
         // A stopping consumer gives back what this pop brings.
         session.Returns.TrackPop(pop, waits && !source.IsAwaitedAtStop);
         return await pop.WaitAsync(stop).ConfigureAwait(false);

@@ -25,7 +25,7 @@ internal sealed class PopInbox(
     private static readonly TimeSpan PausedRetryDelay = TimeSpan.FromSeconds(4);
 
     private readonly Lock _gate = new();
-    private readonly ConcurrentDictionary<MessageQueue, PoppedQueue> _queues = new();
+    private readonly ConcurrentDictionary<(MessageQueue Name, bool IsOrdered), PoppedQueue> _queues = new();
     private readonly SemaphoreSlim _line = new(1, 1);
     private readonly ChangeSignal _changed = new();
     private readonly string _retryTopic = TopicNames.Retry(session.Settings.Group);
@@ -35,14 +35,14 @@ internal sealed class PopInbox(
     private int _reserved;
 
     /// <summary>Free places: for messages or, in order, for queues.</summary>
-    private long Room => _isClosed ? 0 : -Volatile.Read(ref _reserved) + (options.Orderly
+    private long Room => _isClosed ? 0 : -Volatile.Read(ref _reserved) + (session.IsInOrder
         ? options.Concurrency + hung() - _queues.Count(static pair => pair.Value.IsBusy)
         : _batchSize > 1 && _queues.Sum(static pair => pair.Value.Running) >= options.Concurrency + hung() ? 0
         : ((long)options.Concurrency * _batchSize) - Volatile.Read(ref _inHand));
 
     /// <summary>Whether a pop may take messages of this queue now.</summary>
     public bool Wants(MessageQueue queue) =>
-        !session.Pauses.Covers(queue) && !(options.Orderly && queue.Topic == _retryTopic && session.Pauses.HasTopics);
+        !session.Pauses.Covers(queue) && !(session.IsInOrder && queue.Topic == _retryTopic && session.Pauses.HasTopics);
 
     /// <summary>Waits for room, and reserves up to that many places. Sources get them in the order in which they ask.</summary>
     public async Task<int> ReserveAsync(int most, CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal sealed class PopInbox(
     public void GiveBack(PopLease lease)
     {
         // A copy would break an order, and would escape the pause or the end of its topic's subscription.
-        var isCopied = !options.Orderly && (lease.Source.PopsInOrder
+        var isCopied = !lease.IsInOrder && (lease.Source.IsOfRetries
             || (session.SubscriptionOf(lease.Source.Topic) is not null
                 && (session.Pauses.All || !session.Pauses.Covers(lease.Message.Queue))));
         if (isCopied) session.Returns.Settle(lease, () => RequeueAsync(lease));
@@ -156,7 +156,7 @@ internal sealed class PopInbox(
     /// </summary>
     private Predicate<PopLease> NewBar()
     {
-        if (!options.Orderly) return lease => !MayDeliver(lease);
+        if (!session.IsInOrder) return lease => !MayDeliver(lease);
         var barred = new HashSet<MessageQueue>();
         return lease => barred.Contains(lease.Message.Queue) || (!MayDeliver(lease) && barred.Add(lease.Message.Queue));
     }
@@ -169,7 +169,8 @@ internal sealed class PopInbox(
         {
             if (!isBarred(lease))
             {
-                var queue = _queues.GetOrAdd(lease.Message.Queue, name => new(name, options.Orderly, Release, _changed.Raise));
+                var queue = _queues.GetOrAdd(
+                    (lease.Message.Queue, lease.IsInOrder), key => new(key.Name, key.IsOrdered, Release, _changed.Raise));
                 queue.Put(lease);
                 filled.Add(queue);
             }

@@ -57,6 +57,9 @@ internal sealed class PopLease
 
     public object Pop { get; }
 
+    /// <summary>The member consumed in order when it popped the message. It may have found its group ordered since.</summary>
+    public bool IsInOrder { get; init; }
+
     public RocketMQReceivedMessage Message { get; }
 
     /// <summary>In order only: the messages that the same pop has brought from its queue or Lite topic, including this one.</summary>
@@ -220,7 +223,7 @@ internal sealed class PopLease
     private TimeSpan LimitAfter(Exception failure, bool hasTime) => failure switch
     {
         RocketMQResponseException { Code: ResponseCode.SystemBusy } when hasTime => TimeSpan.MaxValue,
-        RemotingTimeoutException or RemotingSendException when hasTime || Session.IsInOrder || Source.PopsInOrder => DeadConnectionTime,
+        RemotingTimeoutException or RemotingSendException when hasTime || IsInOrder || Source.IsOfRetries => DeadConnectionTime,
         _ => FailoverTime,
     };
 

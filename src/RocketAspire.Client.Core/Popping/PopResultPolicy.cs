@@ -12,6 +12,8 @@ internal sealed class PopResultPolicy(
     PopSession session, RocketMQConsumerOptions options, PopInbox inbox, PopAcknowledgements acknowledgements, SendBack sendBack,
     ILogger logger) : IResultPolicy<PoppedQueue>
 {
+    private readonly OrderedRetries _retries = new(session.Client, options, session.Settings.Group, session.Order);
+
     public bool MayDeliver(PoppedQueue queue) => true;
 
     public async ValueTask ApplyAsync(
@@ -19,8 +21,7 @@ internal sealed class PopResultPolicy(
         DeliveryPool<PoppedQueue> pool)
     {
         session.Counters.Consumed(messages[0].Topic, messages.Count, result.Action == ConsumeAction.Success, took);
-        var isLast = options.Orderly && queue.CountFailure(messages[0].QueueOffset) + messages[0].Record.ReconsumeTimes
-            >= options.MaxReconsumeTimes;
+        var isLast = queue.IsOrdered && !result.IsSuccessForAll && await IsLastAsync(queue, messages[0], result).ConfigureAwait(false);
         var settled = await Task.WhenAll(messages.Select(message => SettleAsync(queue, message.Lease!, result.For(message), error, isLast)))
             .ConfigureAwait(false);
         if (!settled.Contains(false))
@@ -29,6 +30,7 @@ internal sealed class PopResultPolicy(
             return;
         }
 
+        var pause = OrderedRetries.PauseAfter(messages[0].ReconsumeTimes, result, options);
         foreach (var message in messages.Where(static message => !message.Finished))
         {
             message.ReconsumeTimes++;
@@ -39,11 +41,17 @@ internal sealed class PopResultPolicy(
         queue.Return(messages);
         // A pause or the stop may have begun during the call.
         inbox.Review();
-        DelayedAction.Run(session.Client.Time, result.SuspendFor ?? result.PauseOr(options.SuspendTime), () =>
+        DelayedAction.Run(session.Client.Time, pause, () =>
         {
             queue.SetSuspended(false);
             pool.Offer(queue);
         });
+    }
+
+    private ValueTask<bool> IsLastAsync(PoppedQueue queue, RocketMQReceivedMessage first, ConsumeResult result)
+    {
+        var (earlier, since) = queue.CountFailure(first.QueueOffset, session.Client.Time.GetTimestamp());
+        return _retries.AreUsedUpAsync(queue.Queue, earlier + first.Record.ReconsumeTimes, since, result);
     }
 
     /// <summary>False, in order only: the handler must get the message again.</summary>
@@ -54,8 +62,8 @@ internal sealed class PopResultPolicy(
             // After its invisible time the message comes again by itself, which the acknowledgement reports.
             var isDone = result.Action == ConsumeAction.Success || lease.IsExpired;
             if (isDone || await SendBackAsync(lease, result, error, isLast).ConfigureAwait(false))
-                await (options.Orderly ? lease.AcknowledgeAsync() : acknowledgements.SendAsync(lease)).ConfigureAwait(false);
-            else if (options.Orderly)
+                await (lease.IsInOrder ? lease.AcknowledgeAsync() : acknowledgements.SendAsync(lease)).ConfigureAwait(false);
+            else if (lease.IsInOrder)
                 return false;
             else
                 await lease.RetryAsync(SendBack.FallbackDelay(result)).ConfigureAwait(false);
@@ -63,7 +71,7 @@ internal sealed class PopResultPolicy(
         catch (Exception e) when (PopLease.IsFailure(e))
         {
             PopLog.NotAcknowledged(logger, lease.Message, (e as RocketMQException)?.Explanation ?? e.Message);
-            if (options.Orderly) queue.Abandon(lease);
+            if (lease.IsInOrder) queue.Abandon(lease);
         }
 
         inbox.Release(lease);
@@ -72,6 +80,6 @@ internal sealed class PopResultPolicy(
 
     private ValueTask<bool> SendBackAsync(PopLease lease, ConsumeResult result, Exception? error, bool isLast) =>
         isLast ? sendBack.TryAsync(lease.Message, 0, deadLetter: true, result.ReasonOr(error))
-        : !options.Orderly || result.Action == ConsumeAction.DeadLetter ? sendBack.TryAsync(lease.Message, result, error)
+        : !lease.IsInOrder || result.Action == ConsumeAction.DeadLetter ? sendBack.TryAsync(lease.Message, result, error)
         : default;
 }

@@ -48,7 +48,7 @@ internal sealed class PopSession : GroupSession
     public TimeSpan InvisibleTime => Settings.InvisibleTime;
 
     /// <summary>Brokers hand out a queue or Lite topic only when its earlier messages are finished or visible again.</summary>
-    public bool IsInOrder => Settings.Orderly || Lite is not null;
+    public bool IsInOrder => Order.IsOrdered || Lite is not null;
 
     public PopSources Sources { get; }
 

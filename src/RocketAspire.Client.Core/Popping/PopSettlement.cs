@@ -50,7 +50,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     {
         var limit = lease.Run is { Count: > 1 } ? null : await Limit.OfAsync(lease.Message.Queue).ConfigureAwait(false);
         // The broker applies the group's limit to a copy.
-        if (await IsLimitHiddenAsync(lease).ConfigureAwait(false) && !session.IsInOrder)
+        if (await IsLimitHiddenAsync(lease).ConfigureAwait(false) && !lease.IsInOrder)
             await lease.AcknowledgeAsync(() => RequeueAsync(lease, after, null)).ConfigureAwait(false);
         else if (lease.Message.ReconsumeTimes >= limit)
             await GiveUpAsync(lease, limit.Value).ConfigureAwait(false);
@@ -67,7 +67,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     public async Task GiveBackAsync(PopLease lease)
     {
         var count = lease.Message.ReconsumeTimes;
-        var isCopied = !session.IsInOrder && !lease.IsExpired && await _sendBack.TryCopyAsync(lease.Message, count).ConfigureAwait(false);
+        var isCopied = !lease.IsInOrder && !lease.IsExpired && await _sendBack.TryCopyAsync(lease.Message, count).ConfigureAwait(false);
         await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
     }
 
@@ -160,7 +160,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     }
 
     /// <summary>Left in the retry topic, a waiting message would hold back the others, and bring completed ones again.</summary>
-    private bool BlocksOthers(PopLease lease) => lease.Source.PopsInOrder && !session.IsInOrder;
+    private bool BlocksOthers(PopLease lease) => lease.Source.IsOfRetries && !lease.IsInOrder;
 
     private async ValueTask<bool> IsLimitHiddenAsync(PopLease lease)
     {

@@ -65,7 +65,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// In 5.3.3, <c>KeyBuilder.parseNormalTopic</c> throws at the shorter name, and the broker never passes that checkpoint of its revive
     /// queue.
     /// </remarks>
-    public bool PopsInOrder { get; } = session.Settings.Orderly || PopTopics.IsRetry(topic);
+    public bool IsOfRetries { get; } = PopTopics.IsRetry(topic);
 
     /// <summary>
     /// Whether a stop waits for a pop that waits. A wait for a notification ends at once, and an ordered answer could otherwise lock a
@@ -122,8 +122,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         {
             // The start of a new group waits long for a broker that is down, and a stop waits for this pop.
             await (await Task.WhenAny(StartAsync(), _retired.Task).ConfigureAwait(false)).ConfigureAwait(false);
+            await (await Task.WhenAny(session.Order.LearnAsync(brokerName), _retired.Task).ConfigureAwait(false)).ConfigureAwait(false);
             var (began, asked) = (_client.Time.GetTimestamp(), _clock.IsKnown ? wait : TimeSpan.Zero);
-            var isOrdered = PopsInOrder || session.Lite is not null;
             if (asked > TimeSpan.Zero && !session.IsInOrder) wait = await WaitForMessageAsync(wait).ConfigureAwait(false);
             if (IsRetired || (_popped = session.SubscriptionOf(topic)) is not { } subscription)
             {
@@ -131,6 +131,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 return [];
             }
 
+            var isInOrder = session.IsInOrder;
+            var isOrdered = isInOrder || IsOfRetries;
             var ask = new Ask(subscription, Math.Min(max, _fitting), wait, queueId);
             var needsTwoSteps = ofOneQueue && queueId < 0 && Queues.Count > 1;
             var (popped, age) = await (isOrdered ? AskInOrderAsync(ask, needsTwoSteps) : AskAsync(ask)).ConfigureAwait(false);
@@ -139,7 +141,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             if (_earlyAnswers > 1 && RestLeft <= TimeSpan.Zero) Rest(EarlyAnswerDelay * _earlyAnswers / 20);
             if (Failure is not null) _client.FailureLog.Ended(Work);
             Failure = null;
-            return Select(subscription, popped, age);
+            return Select(subscription, popped, age, isInOrder);
         }
         catch (Exception e)
         {
@@ -192,7 +194,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     private async Task<bool> StoreStartsAsync()
     {
-        if (session.Lite is not null || PopTopics.IsRetry(topic)) return true;
+        await session.Order.TryLearnAsync(Queues).ConfigureAwait(false);
+        if (session.Lite is not null || IsOfRetries) return true;
         var startsAtFirst = session.Settings.Fetch.From == ConsumeFromWhere.FirstOffset;
         await Task.WhenAll(Queues.Select(queue => startsAtFirst ? session.Starts.ReportWaitingAsync(queue) : StoreAsync(queue)))
             .ConfigureAwait(false);
@@ -229,7 +232,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         if (IsRetired) return TimeSpan.Zero;
         var notification = await answer.ConfigureAwait(false);
         // Apache's brokers report the messages of a locked queue at once, and send no notification when it becomes free.
-        var mayBeLocked = PopsInOrder && notification.ExtFields["hasMsg"] == "true";
+        var mayBeLocked = IsOfRetries && notification.ExtFields["hasMsg"] == "true";
         return notification.Code != ResponseCode.Success || mayBeLocked ? wait : TimeSpan.Zero;
     }
 
@@ -308,7 +311,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         }
 
         var popped = (session.Lite is null
-                ? PopAnswer.Read(answer, brokerName, PopsInOrder, out var problem)
+                ? PopAnswer.Read(answer, brokerName, ask.IsOrdered, out var problem)
                 : PopAnswer.ReadLite(answer, brokerName, out problem))
             ?? throw new RocketMQResponseException(address, request.Code, ResponseCode.SystemError, problem);
         HasMore = popped.Count > 0 && (Backlog > 0 || session.Lite is not null);
@@ -325,7 +328,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     private async Task<RemotingCommand> SendAsync(string address, RemotingCommand request, TimeSpan limit, Ask ask)
     {
-        if (ask.AttemptId is not null)
+        if (ask.IsOrdered)
             return await _client.Connection.AskAsync(address, request, CancellationToken.None, limit).ConfigureAwait(false);
         var started = _client.Time.GetTimestamp();
         var answer = _client.Connection.AskAsync(address, request, CancellationToken.None, limit + LateAnswerTime).AsTask();
@@ -347,9 +350,9 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             var answer = await late.ConfigureAwait(false);
             var age = _client.Time.GetElapsedTime(started);
             if (answer.Code != ResponseCode.Success || age >= session.InvisibleTime) return;
-            if (PopAnswer.Read(answer, brokerName, PopsInOrder, out _) is not { } popped) return;
+            if (PopAnswer.Read(answer, brokerName, false, out _) is not { } popped) return;
             session.Counters.Pulled(topic, popped.Count, age);
-            session.TakeLate(Select(session.SubscriptionOf(topic) ?? asked, popped, age));
+            session.TakeLate(Select(session.SubscriptionOf(topic) ?? asked, popped, age, isInOrder: false));
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
@@ -388,14 +391,14 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             BornTime = bornMs,
             ExpType = ask.Subscription.ExpressionType,
             Exp = ask.Subscription.SubString,
-            Order = PopsInOrder,
+            Order = ask.IsOrdered,
             AttemptId = ask.AttemptId,
         };
         return session.Request(RequestCode.PopMessage, header.ToExtFields().For(brokerName));
     }
 
     /// <summary>Acknowledges the messages whose tags aren't subscribed to.</summary>
-    private List<PopLease> Select(SubscriptionData subscription, List<PoppedMessage> popped, TimeSpan age)
+    private List<PopLease> Select(SubscriptionData subscription, List<PoppedMessage> popped, TimeSpan age, bool isInOrder)
     {
         var (leases, pop) = (new List<PopLease>(popped.Count), new object());
         foreach (var (record, handle, reconsumeTimes) in popped)
@@ -405,13 +408,13 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 Queue = new(handle.RealTopic(topic, session.Settings.Group), brokerName, record.QueueId),
                 ReconsumeTimes = reconsumeTimes,
             };
-            var lease = new PopLease(session, this, pop, message, handle, age);
+            var lease = new PopLease(session, this, pop, message, handle, age) { IsInOrder = isInOrder };
             if (session.Settings.Fetch.Selects(subscription, message)) leases.Add(lease);
             else session.Returns.Skip(lease);
         }
 
-        if (session.IsInOrder || PopsInOrder) FormRuns(leases);
-        if (PopsInOrder && !session.IsInOrder) leases.ForEach(session.SlowRetries.Watch);
+        if (isInOrder || IsOfRetries) FormRuns(leases);
+        if (IsOfRetries && !isInOrder) leases.ForEach(session.SlowRetries.Watch);
         return leases;
     }
 
@@ -420,7 +423,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         foreach (var members in leases.GroupBy(lease => session.Lite is null ? lease.Message.Queue : (object?)lease.Message.LiteTopic))
         {
             var run = members.ToList();
-            run.ForEach(lease => (lease.Run, lease.FollowsAnother) = (session.IsInOrder ? run : null, lease != run[0]));
+            run.ForEach(lease => (lease.Run, lease.FollowsAnother) = (lease.IsInOrder ? run : null, lease != run[0]));
         }
     }
 
@@ -437,7 +440,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
     /// <param name="Repeated">How many of the messages an earlier pop of this attempt has brought.</param>
     private sealed record Ask(
-        SubscriptionData Subscription, int Max, TimeSpan Wait, int QueueId, string? AttemptId = null, int Repeated = 0);
+        SubscriptionData Subscription, int Max, TimeSpan Wait, int QueueId, string? AttemptId = null, int Repeated = 0)
+    {
+        public bool IsOrdered => AttemptId is not null;
+    }
 
     private sealed record Refused(string Topic, RocketMQException Reason);
 }

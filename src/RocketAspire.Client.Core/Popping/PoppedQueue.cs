@@ -15,13 +15,15 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
 
     // In order only: the pop whose messages the broker waits for; null: none that this member knows.
     private object? _pop;
-    private (long Offset, int Count) _failures;
+    private (long Offset, int Count, long Since) _failures;
     private int _running;
     private HashSet<PopLease> _waiting = [];
     private bool _isReady;
     private bool _isSuspended;
 
     public MessageQueue Queue => queue;
+
+    public bool IsOrdered => isOrderly;
 
     /// <summary>The inbox takes the messages out of a paused queue.</summary>
     public bool IsPausedByConsumer => false;
@@ -41,12 +43,17 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
     public int Running => Volatile.Read(ref _running);
 
     /// <summary>
-    /// In order only: notes a failure of the call that began at this offset, and returns the number of earlier ones. The broker's count
-    /// also contains stops and pauses, which must use up no retry.
+    /// In order only: notes a failure of the call that began at this offset, and returns the number of earlier ones with the time of the
+    /// first. The broker's count also contains stops and pauses, which must use up no retry.
     /// </summary>
-    public int CountFailure(long offset)
+    public (int Earlier, long Since) CountFailure(long offset, long now)
     {
-        lock (_gate) return (_failures = (offset, _failures.Offset == offset ? _failures.Count + 1 : 1)).Count - 1;
+        lock (_gate)
+        {
+            var isRepeated = _failures.Count > 0 && _failures.Offset == offset;
+            _failures = isRepeated ? _failures with { Count = _failures.Count + 1 } : (offset, 1, now);
+            return (_failures.Count - 1, _failures.Since);
+        }
     }
 
     public void ForgetFailures()

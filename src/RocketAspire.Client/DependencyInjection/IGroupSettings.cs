@@ -7,7 +7,7 @@ internal interface IGroupSettings
 
     IList<RocketMQSubscriptionSettings> Subscriptions { get; }
 
-    bool Orderly { get; set; }
+    bool? Orderly { get; set; }
 
     int? MaxReconsumeTimes { get; set; }
 }

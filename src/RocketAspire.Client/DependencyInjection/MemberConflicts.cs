@@ -32,6 +32,8 @@ internal sealed class MemberConflicts
         }
     }
 
+    private static bool DifferInOrder(bool? one, bool? other) => (one ?? false) != (other ?? false);
+
     private static string? Problem(RocketMQEndpointOptions first, RocketMQEndpointOptions second) => (first, second) switch
     {
         (RocketMQProducerOptions { TransactionChecker: { } one }, RocketMQProducerOptions { TransactionChecker: { } other })
@@ -40,13 +42,15 @@ internal sealed class MemberConflicts
         (RocketMQConsumerOptions one, RocketMQConsumerOptions other) when one.MessageModel != other.MessageModel =>
             "only one is Broadcasting, so the other would leave it a share of the queues",
         (RocketMQConsumerOptions { MessageModel: MessageModel.Clustering, Orderly: true } one, RocketMQConsumerOptions other)
-            when !other.Orderly || one.Pop != other.Pop => "these repeated calls differ in Orderly or Pop, which would break the order",
+            when other.Orderly != true || one.Pop != other.Pop =>
+            "these repeated calls differ in Orderly or Pop, which would break the order",
         (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when !Filters.AreSame(one.Subscriptions, other.Subscriptions) =>
             "their subscriptions differ, so each would take messages of the other",
         (RocketMQConsumerOptions { Pop: false }, RocketMQReceiverOptions) => "only the receiver pops, so they would disturb each other",
-        (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when one.Orderly != other.Orderly => OnlyOneInOrder,
+        (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when DifferInOrder(one.Orderly, other.Orderly) => OnlyOneInOrder,
         (RocketMQReceiverOptions one, RocketMQReceiverOptions other)
-            when one.Orderly != other.Orderly && one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic)) =>
+            when DifferInOrder(one.Orderly, other.Orderly)
+                && one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic)) =>
             OnlyOneInOrder,
         (RocketMQReceiverOptions one, RocketMQReceiverOptions other)
             when one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic && !Filters.AreSame([own], [its]))) =>

@@ -187,8 +187,8 @@ internal sealed class RunState : IAsyncDisposable
             foreach (var session in service.All.SelectMany(static instance => instance.Sessions))
             {
                 Reference.Services[session.Settings.Group] = service.Name;
-                if (session.Settings.Orderly) Reference.Ordered.Add(session.Settings.Group);
-                if (session.Settings.Orderly || session is ConsumerSession { Settings.Rebalance.Model: MessageModel.Broadcasting })
+                if (session.Order.IsOrdered) Reference.Ordered.Add(session.Settings.Group);
+                if (session.Order.IsOrdered || session is ConsumerSession { Settings.Rebalance.Model: MessageModel.Broadcasting })
                     Reference.Exclusive.Add(session.Settings.Group);
             }
         }

@@ -109,7 +109,7 @@ public sealed class ConfigurationTests : IAsyncLifetime
         var warning = Assert.Single(Warnings);
         Assert.Contains(advice, warning, StringComparison.Ordinal);
         Assert.DoesNotContain(setting.Split('=')[1], warning.Replace(advice, "", StringComparison.Ordinal), StringComparison.Ordinal);
-        Assert.False(OptionsOf(Assert.Single(Consumers)).Orderly);
+        Assert.Null(OptionsOf(Assert.Single(Consumers)).Orderly);
         Assert.Equal(TimeSpan.FromSeconds(3), OptionsOf(_app.Producer).ConnectTimeout);
         Assert.Single(Warnings);
     }

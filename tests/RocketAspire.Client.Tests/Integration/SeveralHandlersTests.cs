@@ -82,7 +82,7 @@ public sealed class SeveralHandlersTests
         await shop.SendAsync(new Cancelled(1), new Cancelled(9), new Paid(3));
         await shop.Producer.SendAsync(shop.Producer.CreateMessage(new Paid(5)) with { Tag = null }, Ct);
         await shop.DoneAsync(new Paid(3), new Paid(5));
-        Assert.Equal(pops ? 0 : 1, app.Logs.ToString().Split('\n').Count(static line => line.Contains("queue")));
+        Assert.Equal(pops ? 0 : 1, app.Logs.ToString().Split('\n').Count(static line => line.Contains("now reads")));
         Assert.Single(app.Logs.ToString().Split('\n'), static line => line.Contains("skips the messages of Orders with the tag cancelled"));
         await app.DisposeAsync();
 

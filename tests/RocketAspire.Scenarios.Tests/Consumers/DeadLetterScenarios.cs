@@ -56,7 +56,12 @@ internal static class DeadLetterScenarios
     private static async Task GiveUpAsync(Scenario scenario, bool orderly)
     {
         var topic = await scenario.TopicAsync();
-        var member = await scenario.MemberAsync(topic) with { MaxReconsumeTimes = 1, Orderly = orderly };
+        var member = await scenario.MemberAsync(topic) with
+        {
+            MaxReconsumeTimes = 1,
+            Orderly = orderly,
+            SuspendTime = TimeSpan.FromMilliseconds(20),
+        };
         await scenario.ConsumeAsync(member, static (message, _) => message.Number() switch
         {
             0 => new(ConsumeResult.DeadLetterBecause("no\u0001stock 库存")),

@@ -117,6 +117,27 @@ internal static class DeliveryScenarios
         return dead.MessageId == first.MessageId ? "same id" : "new id";
     }
 
+    /// <summary>RocketMQ 4 stores no order, and a proxy doesn't forward the question.</summary>
+    [Scenario]
+    public static async Task<string> A_default_consumer_follows_an_ordered_group(Scenario scenario)
+    {
+        var topic = await scenario.TopicAsync();
+        var options = await scenario.MemberAsync(topic) with
+        {
+            Group = await scenario.GroupAsync(static group => group with { ConsumeMessageOrderly = true, RetryMaxTimes = 2 }),
+            SuspendTime = TimeSpan.FromMilliseconds(20),
+            Concurrency = 1,
+        };
+        await scenario.SendNumbersAsync(await scenario.ProducerAsync(), topic, 0, 3);
+        var inbox = await scenario.ConsumeAsync(
+            options, static (m, _) => new(m.Number() == 0 ? ConsumeResult.Suspend : ConsumeResult.Success));
+        await inbox.NumbersAsync(0, 3);
+        if (inbox.All.ElementAt(1).Number() != 0) return "unordered";
+        Assert.Equal([0, 0, 0, 1, 2], inbox.All.Select(Clients.Number).Take(5));
+        Assert.Single(await DeadLettersAsync(scenario, options.Group, 1));
+        return "in order, with its limit";
+    }
+
     [Scenario]
     public static async Task A_message_comes_again_after_its_handler_timed_out(Scenario scenario)
     {

@@ -100,6 +100,10 @@ internal static class GroupScenarios
     public static Task<string> A_new_group_starts_by_default(Scenario scenario) => StartAsync(scenario, where: null, 0);
 
     [Scenario]
+    public static Task<string> A_new_group_starts_with_LastOffset(Scenario scenario) =>
+        StartAsync(scenario, ConsumeFromWhere.LastOffset, 4);
+
+    [Scenario]
     public static Task<string> A_new_group_starts_with_FirstOffset(Scenario scenario) =>
         StartAsync(scenario, ConsumeFromWhere.FirstOffset, 0);
 

@@ -1,0 +1,31 @@
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>
+/// Decides how long an ordered queue pauses after a failure, and when its message becomes a dead letter. The pauses are far shorter than
+/// the delays of a plain group, so a limit stands for the time that its retries take there. Where the application chooses the pause, the
+/// limit counts the retries.
+/// </summary>
+internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOptions options, string group, GroupOrder order)
+{
+    private const int LongestPauseSeconds = 30;
+
+    private readonly RetryLimit _limit = new(client, group, options.MaxReconsumeTimes);
+    private readonly RetryDelays _delays = new(client);
+
+    /// <summary>Returns the pause after a message has failed.</summary>
+    /// <param name="retries">How often the message had come again before this failure.</param>
+    public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) => result.SuspendFor
+        ?? result.PauseOr(options.SuspendTime ?? TimeSpan.FromSeconds(Math.Min(Math.Pow(2, retries), LongestPauseSeconds)));
+
+    /// <param name="retries">How often the message had come again before this failure.</param>
+    /// <param name="failingSince">The message's first failure, as a timestamp of the monotonic clock.</param>
+    public async ValueTask<bool> AreUsedUpAsync(MessageQueue queue, int retries, long failingSince, ConsumeResult result)
+    {
+        var limit = order.IsDeclared ? await _limit.KnownAsync(queue).ConfigureAwait(false) : options.MaxReconsumeTimes;
+        if (limit is null || retries < limit) return false;
+        var choosesPause = (options.SuspendTime ?? result.SuspendFor ?? result.RetryDelay) is not null;
+        if (choosesPause || limit == 0) return true;
+        var plainMs = await _delays.TotalMsAsync(queue, limit.Value).ConfigureAwait(false);
+        return client.Time.GetElapsedTime(failingSince).TotalMilliseconds >= plainMs;
+    }
+}
