@@ -239,14 +239,4 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(
         ILogger logger, string messageId, string topic, string payload, string group, Exception error);
-
-    [LoggerMessage(90, LogLevel.Warning, "The JSON of {Payload} leaves out the public fields {Fields}, so their values are lost. {Remedy}. "
-        + "If a field isn't needed, mark it with [JsonIgnore]. This warning appears once for each type")]
-    public static partial void PayloadFieldsLost(ILogger logger, string payload, string fields, string remedy);
-
-    [LoggerMessage(91, LogLevel.Warning, "Reading {Payload} from JSON doesn't set the properties {Properties}, so they don't get the "
-        + "sender's values. Give each a public init accessor, or a parameter of the same name in the JSON constructor. Without a generated "
-        + "context, a private setter with [JsonInclude] also works. If a value needn't be sent, mark it with [JsonIgnore]. "
-        + "This warning appears once for each type")]
-    public static partial void PayloadPropertiesUnread(ILogger logger, string payload, string properties);
 }

@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client;
@@ -17,7 +16,6 @@ namespace RocketAspire.Client;
 public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 {
     private readonly ILogger _logger;
-    private readonly PayloadWarnings _warnings;
     private readonly Channel<ConsumerQueue> _readyQueues = Channel.CreateUnbounded<ConsumerQueue>();
     private readonly SemaphoreSlim _assigning = new(1, 1);
     private readonly RocketMQLitePullOptions _options;
@@ -35,7 +33,6 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
         _options = options;
         _selectsQueues = options.Subscriptions.Count == 0;
         var logger = _logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQLitePullConsumer>();
-        _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         IgnoredOptions.Report(options, logger);
         var group = Namespaces.Wrap(options.Namespace, options.Group);
         var settings = new ConsumerSessionSettings
@@ -171,7 +168,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
             {
                 var messages = queue.Take(_options.PullBatchSize, exclusively: false);
                 if (messages.Count == 0) continue;
-                foreach (var message in messages) (message.Serializer, message.Warnings) = (_options.Serializer, _warnings);
+                foreach (var message in messages) message.Serializer = _options.Serializer;
                 var next = 0;
                 var observers = _observers.Now;
                 var receive = observers.Count == 0 ? null : Observe(messages, Client.Time.GetElapsedTime(asked));

@@ -50,10 +50,7 @@ public sealed record RocketMQMessage
     {
         ArgumentNullException.ThrowIfNull(typeInfo);
         var actual = payload?.GetType() ?? typeof(T);
-        // Only a generated context can describe a derived type. Other descriptions are followed exactly.
-        var writer = !typeof(T).IsValueType && typeInfo.Options.TypeInfoResolver is JsonSerializerContext context
-            && context.GetTypeInfo(typeof(T)) == typeInfo ? JsonPayloadSerializer.WriterOf(typeof(T), actual, typeInfo.Options) : typeInfo;
-        return new(topic, JsonPayloadSerializer.Write(payload, writer)) { Tag = TypeBinding.Of(actual)?.Tag };
+        return new(topic, JsonPayloadSerializer.Serialize(payload, typeInfo)) { Tag = TypeBinding.Of(actual)?.Tag };
     }
 
     /// <summary>The topic to send the message to, without its namespace.</summary>

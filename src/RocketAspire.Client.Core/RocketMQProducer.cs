@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Routing;
 using RocketAspire.Client.Sending;
 using RocketAspire.Client.Telemetry;
@@ -41,8 +40,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 
         _options = options;
         var group = Namespaces.Wrap(options.Namespace, options.Group);
-        Warnings = PayloadWarnings.Of(options.LoggerFactory ?? Client.LoggerFactory);
-        _packer = new MessagePacker(options, Client.Ids, _logger, Warnings);
+        _packer = new MessagePacker(options, Client.Ids, _logger);
         _dispatch = new MessageDispatch(Client, options, group, _logger);
         _transactions = new TransactionResolver(Client, options, group, _logger);
         if (options.TransactionChecker is not null) _registration = new TransactionRegistration(Client, options, group, _logger);
@@ -63,9 +61,6 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 
     /// <inheritdoc cref="RocketMQProducerOptions.MaxMessageBytes"/>
     internal int MaxMessageBytes => _options.MaxMessageBytes;
-
-    /// <summary>An outbox reports a body here before it stores it, because the copy that it sends later has no mark.</summary>
-    internal PayloadWarnings Warnings { get; }
 
     /// <inheritdoc cref="TransactionRegistration.Problem"/>
     internal string? TransactionProblem => _registration?.Problem;

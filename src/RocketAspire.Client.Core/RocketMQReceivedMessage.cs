@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
@@ -181,9 +180,6 @@ public sealed class RocketMQReceivedMessage
 
     internal IPayloadSerializer Serializer { get; set; } = JsonPayloadSerializer.Default;
 
-    /// <summary>Null: no client has received the message, so there is no log.</summary>
-    internal PayloadWarnings? Warnings { get; set; }
-
     /// <summary>The call of a receiver or pulling consumer that returned the message; null: there is none, or it isn't traced.</summary>
     internal ReceiveObservation? Receive { get; set; }
 
@@ -209,28 +205,16 @@ public sealed class RocketMQReceivedMessage
     /// The serializer. The default is that of the consumer, receiver or producer that received the message.
     /// </param>
     /// <exception cref="JsonException">
-    /// The body isn't valid JSON for <typeparamref name="T"/>. Other serializers throw their own exceptions.
+    /// The body isn't valid JSON for <typeparamref name="T"/>, or belongs to another type. Other serializers throw their own exceptions.
     /// </exception>
-    public T Read<T>(IPayloadSerializer? serializer = null)
-    {
-        var body = Body;
-        var payload = (serializer ?? Serializer).Deserialize<T>(body);
-        Warnings?.Report(body);
-        return payload;
-    }
+    public T Read<T>(IPayloadSerializer? serializer = null) => (serializer ?? Serializer).Deserialize<T>(Body);
 
     /// <summary>Deserializes the JSON body without using reflection.</summary>
     /// <param name="typeInfo">The type's metadata from a generated JSON context.</param>
     /// <exception cref="JsonException">
-    /// The body isn't valid JSON for <typeparamref name="T"/>, or is the JSON value <c>null</c>.
+    /// The body isn't valid JSON for <typeparamref name="T"/>, belongs to another type, or is the JSON value <c>null</c>.
     /// </exception>
-    public T Read<T>(JsonTypeInfo<T> typeInfo)
-    {
-        var body = Body;
-        var payload = JsonPayloadSerializer.Deserialize(body, typeInfo);
-        Warnings?.Report(body);
-        return payload;
-    }
+    public T Read<T>(JsonTypeInfo<T> typeInfo) => JsonPayloadSerializer.Deserialize(Body, typeInfo);
 
     /// <summary>
     /// Creates a copy that you can send, for example to forward the message or to replay a dead letter. The copy has the same body, tag,

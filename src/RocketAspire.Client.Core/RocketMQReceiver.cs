@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 
@@ -17,7 +16,6 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
 {
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(30);
 
-    private readonly PayloadWarnings _warnings;
     private readonly RocketMQReceiverOptions _options;
     private readonly ILogger _logger;
     private readonly PopSession _session;
@@ -35,7 +33,6 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     {
         (_options, _ownsClient) = (options, ownsClient);
         _logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQReceiver>();
-        _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         IgnoredOptions.Report(options, _logger);
         _observers = new ObserverSet(options, _logger);
         _collector = new PopCollector(() => _session!, () => _settlement!);
@@ -123,7 +120,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
             await JoinAsync(ended.Token).ConfigureAwait(false);
             var leases = await _collector.CollectAsync(maxMessages, wait, ended.Token).ConfigureAwait(false);
             List<RocketMQReceivedMessage> messages = [.. leases.Select(static lease => lease.Message)];
-            foreach (var message in messages) (message.Serializer, message.Warnings) = (_options.Serializer, _warnings);
+            foreach (var message in messages) message.Serializer = _options.Serializer;
             Observe(messages, Client.Time.GetElapsedTime(started));
             Client.Scope?.Received(_session.Settings.Group, messages);
             return messages;

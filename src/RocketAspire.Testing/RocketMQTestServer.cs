@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
@@ -192,7 +191,6 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(message);
         var producer = await Running.Clients.Producer.WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (_options.LoggerFactory is { } logs) PayloadWarnings.Of(logs).Report(message.Body);
         return await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
     }
 

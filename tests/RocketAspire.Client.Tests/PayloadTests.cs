@@ -41,7 +41,7 @@ public sealed partial class PayloadTests
         }
 
         Assert.Equal(parcel, usual.Read(PlainJson.Default.Parcel));
-        Assert.StartsWith("""{"TrackingNumber":7""", Encoding.UTF8.GetString(serializers[0].Serialize(parcel).Span));
+        Assert.StartsWith("""{"trackingNumber":7""", Encoding.UTF8.GetString(serializers[0].Serialize(parcel).Span));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.Consuming;
@@ -15,7 +14,6 @@ internal sealed class MessageHandler(
 {
     private readonly ObserverSet _observers = new(options, logger);
     private readonly RetryOutlook _outlook = new(client, options, group);
-    private readonly PayloadWarnings _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
     private volatile bool _isStopping;
 
     /// <summary>The consumer stops. A call that fails because of that leaves its messages unfinished, and uses up no retry.</summary>
@@ -32,7 +30,7 @@ internal sealed class MessageHandler(
     )
     {
         var own = options.Routes?.OptionsOf(messages[0]) ?? options;
-        for (var i = 0; i < messages.Count; i++) (messages[i].Serializer, messages[i].Warnings) = (own.Serializer, _warnings);
+        for (var i = 0; i < messages.Count; i++) messages[i].Serializer = own.Serializer;
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null

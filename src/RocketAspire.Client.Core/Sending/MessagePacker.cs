@@ -3,15 +3,13 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Sending;
 
 /// <summary>Prepares messages for sending: interceptors, validation, ids, properties, compression and namespace.</summary>
-internal sealed class MessagePacker(
-    RocketMQProducerOptions options, UniqueKeyGenerator ids, ILogger? logger = null, PayloadWarnings? warnings = null)
+internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGenerator ids, ILogger? logger = null)
 {
     /// <summary>Room for the properties that a broker adds, such as the names of its cluster and region.</summary>
     private const int BrokerPropertiesBytes = 512;
@@ -45,7 +43,6 @@ internal sealed class MessagePacker(
     private OutgoingMessage Pack(RocketMQMessage message, SendInterception? interception)
     {
         MessageRules.CheckForProducer(message, options.MaxMessageBytes);
-        warnings?.Report(message.Body);
         var id = message.MessageId ?? ids.Next();
         var (body, sysFlag) = message.Body.Length < options.CompressFromBytes
             ? (message.Body, 0)
@@ -78,7 +75,6 @@ internal sealed class MessagePacker(
         foreach (var message in messages)
         {
             MessageRules.CheckForProducer(message, options.MaxMessageBytes);
-            warnings?.Report(message.Body);
             if (WhyNotInBatch(message, first) is { } reason) throw new ArgumentException(reason, nameof(messages));
             var id = message.MessageId ?? ids.Next();
             messageIds.Add(id);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
 
@@ -40,7 +39,6 @@ internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOption
             await dispatch.SendAsync(message, QueueChoice.For(request), SendKind.Request, either.Token).ConfigureAwait(false);
             var answer = await reply.WaitAsync(either.Token).ConfigureAwait(false);
             answer.Serializer = options.Serializer;
-            answer.Warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
             return answer;
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

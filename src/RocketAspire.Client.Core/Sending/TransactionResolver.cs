@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -34,7 +33,6 @@ internal sealed class TransactionResolver : IAsyncDisposable
     private readonly RocketMQProducerOptions _options;
     private readonly string _group;
     private readonly ILogger _logger;
-    private readonly PayloadWarnings _warnings;
     private readonly ObserverSet _observers;
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<Check> _checks = Channel.CreateBounded<Check>(MaxWaitingChecks);
@@ -49,7 +47,6 @@ internal sealed class TransactionResolver : IAsyncDisposable
         _options = options;
         _group = group;
         _logger = logger;
-        _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         _observers = new ObserverSet(options, logger);
         _checking = options.TransactionChecker is null ? Task.CompletedTask : Task.Run(CheckAllAsync);
     }
@@ -119,7 +116,6 @@ internal sealed class TransactionResolver : IAsyncDisposable
         var half = new RocketMQReceivedMessage(check.Half, check.BrokerName ?? "", _options.Namespace)
         {
             Serializer = _options.Serializer,
-            Warnings = _warnings,
         };
         // A checker that finds no data yet would return Rollback and defeat the following commit. The broker repeats the check.
         if (_running.ContainsKey(half.MessageId)) return;

@@ -41,7 +41,7 @@ internal sealed record HandlerType(
 }
 
 /// <summary>Reads the bodies of one type.</summary>
-/// <param name="Check">Throws a <see cref="NotSupportedException"/> when the serializer doesn't know the type.</param>
+/// <param name="Check">Throws when the serializer doesn't know the type, or can't restore its data.</param>
 internal sealed record PayloadType(
     Type Type, Func<RocketMQReceivedMessage, IPayloadSerializer, object?> Read, Action<IPayloadSerializer> Check)
 {

@@ -114,7 +114,8 @@ internal sealed class RegisteredHandler
             {
                 payloads[message] = type.Read(message, serializer);
             }
-            catch (Exception e)
+            // A lack of memory says nothing about the body, so the delivery fails and is repeated.
+            catch (Exception e) when (e is not OutOfMemoryException)
             {
                 Log.PayloadUnreadable(_logger, message.MessageId, message.Topic, type.Type.Name, Options.Group, e);
                 (unreadable ??= [])[message] = DeadLetters.Unreadable(type.Type, e);

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
-using RocketAspire.Client.Payloads;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -72,15 +71,11 @@ internal sealed class OutboxTarget
     /// <summary>The producer that sends; null: the application has replaced it, as a test does.</summary>
     public RocketMQProducer? Client => Producer as RocketMQProducer;
 
-    private PayloadWarnings Warnings => field ??= PayloadWarnings.Of(_services.GetRequiredService<ILoggerFactory>());
-
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutboxRow RowOf(RocketMQMessage message)
     {
         var intercepted = Client?.BeforeStoring(message) ?? message;
         MessageRules.CheckForProducer(intercepted, Client?.MaxMessageBytes ?? int.MaxValue);
-        // The row gets a copy of the body, which the relay's producer doesn't recognize.
-        Warnings.Report(message.Body);
         return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Dates, intercepted);
     }
 

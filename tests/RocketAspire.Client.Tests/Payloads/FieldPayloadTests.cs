@@ -1,13 +1,11 @@
 using System.Numerics;
 using System.Text;
 using System.Text.Json;
-using RocketAspire.Client.Payloads;
-using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Payloads.FieldPayloads;
 
 namespace RocketAspire.Client.Tests.Payloads;
 
-/// <summary>A public field is either in the body or in a warning.</summary>
+/// <summary>A public field arrives, or the send throws.</summary>
 public sealed class FieldPayloadTests
 {
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
@@ -51,59 +49,58 @@ public sealed class FieldPayloadTests
         var old = RocketMQReceivedMessage.Create(new RocketMQMessage("T", "{}"u8.ToArray()));
 
         Assert.Equal((0, 0), old.Read<(int, int)>());
-        Assert.Equal(0, old.Read<Annotated>().Number);
-        Assert.Equal(0, old.Read<Awkward>().Id);
-        Assert.Equal(0, old.Read<Clashing>().A);
         Assert.Equal(0, old.Read<Cents>().Value);
     }
 
     [Fact]
-    public void Bodies_that_carry_data_stay_the_same()
+    public void Fields_beside_properties_are_read_back()
     {
-        var mixed = new Mixed { Id = 1, Count = 2 };
-        Pinned(mixed, """{"id":1}""", "Mixed leaves out the public fields Count,");
-        Pinned(new Computed { Net = 2 }, """{"gross":4}""", "Computed leaves out the public fields Net,");
-        Pinned(new PartlyIncluded { Kept = 1, Dropped = 2 }, """{"kept":1}""", "fields Dropped,");
-        Pinned(new Quaternion(1, 2, 3, 4), """{"isIdentity":false}""", "fields X, Y, Z, W,");
-        Pinned(new Deliberate { Id = 1, Kept = 2, Dropped = 3 }, """{"id":1,"kept":2}""", null);
-        Pinned(new Wrapped { id = 1 }, """{"id":1}""", null);
-        Pinned(new Converted(mixed), """{"value":2}""", null);
-        Pinned(Tuple.Create(1, "a"), """{"item1":1,"item2":"a"}""", null);
-        Pinned(KeyValuePair.Create(1, 1.5m), """{"key":1,"value":1.5}""", null);
-        Pinned(new { Day = new DateOnly(2026, 1, 2), Span = TimeSpan.Zero }, """{"day":"2026-01-02","span":"00:00:00"}""", null);
+        RoundTrip(new Mixed { Id = 1, Count = 2 }, """{"id":1,"count":2}""");
+        RoundTrip(new Computed { Net = 2 }, """{"gross":4,"net":2}""");
+        RoundTrip(new PartlyIncluded { Kept = 1, Other = 2 }, """{"kept":1,"other":2}""");
+        RoundTrip(new Quaternion(1, 2, 3, 4), """{"isIdentity":false,"x":1,"y":2,"z":3,"w":4}""");
+        RoundTrip(new WithCallback { Id = 1, Callback = static () => { } }, """{"id":1}""");
     }
 
     [Fact]
-    public void Fields_that_are_lost_inside_a_payload_get_a_warning()
+    public void Bodies_that_carry_all_data_are_those_of_plain_JSON()
     {
-        Pinned(new Holder<object[]>([new Mixed(), new Mixed()]), """{"value":[{"id":0},{"id":0}]}""", "Mixed leaves out");
-        Pinned(new Clashing(), "{}", "fields a, A,");
-        Warns(RocketMQMessage.Of("T", new Awkward()), "fields Callback, Part,");
-        Warns(RocketMQMessage.Of("T", new Holder<Spot>(new NamedSpot())), "fields Name, so their values are lost. Declare the member");
+        Pinned(new Deliberate { Id = 1, Kept = 2, Dropped = 3 }, """{"id":1,"kept":2}""");
+        Pinned(new Converted(new() { Count = 2 }), """{"value":2}""");
+        Pinned(Tuple.Create(1, "a"), """{"item1":1,"item2":"a"}""");
+        Pinned(KeyValuePair.Create(1, 1.5m), """{"key":1,"value":1.5}""");
+        Pinned(new { Day = new DateOnly(2026, 1, 2), Name = "a" }, """{"day":"2026-01-02","name":"a"}""");
     }
 
     [Fact]
-    public void The_options_of_an_application_are_followed_and_get_a_warning()
+    public void Fields_that_JSON_cannot_hold_fail_the_send()
     {
-        var message = RocketMQMessage.Of("T", (1, "a"), new JsonPayloadSerializer(Web));
-        Assert.Equal("{}", Text(message));
-        Warns(message, "ValueTuple<Int32, String> leaves out the public fields Item1, Item2, so their values are lost. Make them");
-        Warns(RocketMQMessage.Of("T", new Mixed(), new JsonPayloadSerializer(new JsonSerializerOptions { IncludeFields = true })), null);
+        Assert.Contains("[JsonIgnore]", Assert.Throws<InvalidOperationException>(() => RocketMQMessage.Of("T", new Clashing())).Message);
+        Assert.Contains("an array", Assert.Throws<InvalidOperationException>(() => RocketMQMessage.Of("T", default(Inline))).Message);
+        var derived = Assert.Throws<InvalidOperationException>(() => RocketMQMessage.Of("T", new Holder<Spot>(new NamedSpot())));
+        Assert.Contains("would lose Name", derived.Message);
     }
 
     [Fact]
-    public void A_generated_context_is_followed_and_gets_a_warning()
+    public void The_options_and_the_context_of_an_application_include_fields_too()
     {
-        var json = FieldJson.Default;
-        var serializer = new JsonPayloadSerializer(json);
+        JsonPayloadSerializer[] serializers = [new(Web), new(FieldJson.Default), new(FieldJson.Default.Options, mayReflect: false)];
+        foreach (var serializer in serializers)
+        {
+            Assert.Equal((1, "a"), serializer.Deserialize<(int, string)>(serializer.Serialize((1, "a"))));
+            var spots = serializer.Serialize(new Holder<Spot[]>([new() { X = 7 }]));
+            Assert.Equal(7, serializer.Deserialize<Holder<Spot[]>>(spots).Value[0].X);
+        }
 
-        Warns(RocketMQMessage.Of("T", new Holder<Dictionary<string, Spot[]>>([]), serializer), "Spot leaves out the public fields X,");
-        Warns(RocketMQMessage.Of("T", new Holder<Cents?>(new Cents(1)), serializer), "Cents leaves out");
-        Warns(RocketMQMessage.Of("T", new Circle(), json.Shape), "Circle leaves out");
-        Warns(RocketMQMessage.Of("T", new Deliberate(), json.Deliberate), null);
-        Warns(RocketMQMessage.Of("T", new Converted(new Mixed()), json.Converted), null);
-        Warns(RocketMQMessage.Of("T", new Spot(), WithFieldsJson.Default.Spot), null);
-        Warns(RocketMQMessage.Of("T", new Mixed(), WriteOnlyJson.Default.Mixed), "fields Count,");
+        var circle = RocketMQMessage.Of("T", new Circle { Radius = 2 }, FieldJson.Default.Shape);
+        Assert.Equal("""{"$type":"circle","radius":2}""", Text(circle));
+    }
+
+    [Fact]
+    public void A_context_without_members_fails_the_send()
+    {
+        var refusal = Assert.Throws<InvalidOperationException>(() => RocketMQMessage.Of("T", new Mixed(), WriteOnlyJson.Default.Mixed));
+        Assert.Contains("remove its GenerationMode", refusal.Message);
     }
 
     /// <summary>Writes the payload that it has read again, so that equal bodies prove equal fields.</summary>
@@ -111,27 +108,15 @@ public sealed class FieldPayloadTests
     {
         var message = RocketMQMessage.Of("T", payload);
         Assert.Equal(expected, Text(message));
-        Warns(message, null);
         var read = RocketMQReceivedMessage.Create(message).Read<T>();
-        Warns(message, null);
         Assert.Equal(expected, Text(RocketMQMessage.Of("T", read)));
         return read;
     }
 
-    private static void Pinned<T>(T payload, string expected, string? warning)
+    private static void Pinned<T>(T payload, string expected)
     {
-        var message = RocketMQMessage.Of("T", payload);
-        Assert.Equal(expected, Text(message));
+        RoundTrip(payload, expected);
         Assert.Equal(expected, JsonSerializer.Serialize(payload, Web));
-        Warns(message, warning);
-    }
-
-    private static void Warns(RocketMQMessage message, string? expected)
-    {
-        using var logs = new CollectedLogs();
-        PayloadWarnings.Of(logs).Report(message.Body);
-        if (expected is null) Assert.Empty(logs.Warnings);
-        else Assert.Contains(expected, Assert.Single(logs.Warnings), StringComparison.Ordinal);
     }
 
     private static string Text(RocketMQMessage message) => Encoding.UTF8.GetString(message.Body.Span);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -88,7 +89,7 @@ internal static partial class FieldPayloads
     {
         [JsonInclude]
         public int Kept;
-        public int Dropped;
+        public int Other;
     }
 
     internal sealed class Deliberate
@@ -102,11 +103,10 @@ internal static partial class FieldPayloads
         public int Id { get; set; }
     }
 
-    internal sealed class Wrapped
+    [InlineArray(4)]
+    internal struct Inline
     {
-        public int id;
-
-        public int Id => id;
+        public int First;
     }
 
     internal sealed class Clashing
@@ -115,18 +115,10 @@ internal static partial class FieldPayloads
         public int A;
     }
 
-    internal sealed class Awkward
+    internal sealed class WithCallback
     {
         public int Id;
         public Action? Callback;
-        public Invalid? Part;
-    }
-
-    internal sealed class Invalid
-    {
-        public int a { get; set; }
-
-        public int A { get; set; }
     }
 
     internal sealed record Holder<T>(T Value);
@@ -142,18 +134,12 @@ internal static partial class FieldPayloads
             writer.WriteNumberValue(value.Count);
     }
 
-    [JsonSerializable(typeof(Holder<Dictionary<string, Spot[]>>))]
-    [JsonSerializable(typeof(Holder<Cents?>))]
+    [JsonSerializable(typeof(Holder<Spot[]>))]
+    [JsonSerializable(typeof((int, string)))]
     [JsonSerializable(typeof(Shape))]
-    [JsonSerializable(typeof(Deliberate))]
-    [JsonSerializable(typeof(Converted))]
     internal sealed partial class FieldJson : JsonSerializerContext;
 
     [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Serialization)]
     [JsonSerializable(typeof(Mixed))]
     internal sealed partial class WriteOnlyJson : JsonSerializerContext;
-
-    [JsonSourceGenerationOptions(IncludeFields = true)]
-    [JsonSerializable(typeof(Spot))]
-    internal sealed partial class WithFieldsJson : JsonSerializerContext;
 }

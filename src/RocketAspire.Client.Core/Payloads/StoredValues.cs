@@ -1,0 +1,78 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace RocketAspire.Client.Payloads;
+
+/// <summary>Finds where a member without a public setter keeps its value, and writes the value there.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimmed programs set no member by reflection.")]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Trimmed programs set no member by reflection.")]
+internal static class StoredValues
+{
+    /// <summary>False for a property that computes its value from other members.</summary>
+    public static bool IsStored(MemberInfo member) =>
+        member is not PropertyInfo property || property.SetMethod is not null || IsAutomatic(property) || FieldOf(property) is not null;
+
+    /// <summary>Null: the member's value can't be converted to the type of its field.</summary>
+    public static Action<object, object?>? SetterOf(MemberInfo member)
+    {
+        if (member is FieldInfo own) return own.SetValue;
+        var property = (PropertyInfo)member;
+        if (property.SetMethod is { } setter)
+            return (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+        if (FieldOf(property) is not { } field) return null;
+        if (field.FieldType.IsAssignableFrom(property.PropertyType))
+        {
+            var mayCompute = !IsAutomatic(property) && (property.PropertyType.IsValueType || property.PropertyType == typeof(string));
+            return mayCompute && !IsCollection(property.PropertyType)
+                ? (owner, value) => SetUnlessComputed(property, field, owner, value)
+                : field.SetValue;
+        }
+
+        var copy = field.FieldType.GetConstructors().FirstOrDefault(one =>
+            one.GetParameters() is [var items] && items.ParameterType.IsAssignableFrom(property.PropertyType));
+        return copy is null ? null : (owner, value) => field.SetValue(owner, value is null ? null : copy.Invoke([value]));
+    }
+
+    /// <summary>The field of an automatic property, the one that the getter returns, or one with the property's name.</summary>
+    public static FieldInfo? FieldOf(PropertyInfo property)
+    {
+        var fields = property.DeclaringType!.GetFields(PayloadMembers.Declared);
+        var own = property.Name;
+        string[] names = [$"<{own}>k__BackingField", $"<{own}>P", $"_{own}", $"m_{own}", own];
+        var named = names.SelectMany(name => fields.Where(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase)));
+        return named.FirstOrDefault(CanHold) ?? ReturnedField(property);
+
+        bool CanHold(FieldInfo field) =>
+            field.FieldType.IsAssignableFrom(property.PropertyType)
+            || (IsCollection(field.FieldType) && IsCollection(property.PropertyType));
+    }
+
+    private static bool IsAutomatic(PropertyInfo property) => property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+
+    private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
+
+    /// <summary>Recognizes <c>Items => _lines</c> and <c>Items => _lines.AsReadOnly()</c>.</summary>
+    private static FieldInfo? ReturnedField(PropertyInfo property)
+    {
+        // ECMA-335, partition III: ldarg.0, ldfld TOKEN, an optional call or callvirt TOKEN, ret.
+        if (!RuntimeFeature.IsDynamicCodeSupported) return null;
+        var code = property.GetMethod?.GetMethodBody()?.GetILAsByteArray();
+        if (code is not [0x02, 0x7B, _, _, _, _, .. var call, 0x2A]) return null;
+        var (module, arguments) = (property.Module, property.DeclaringType!.GenericTypeArguments);
+        var isView = call is [0x28 or 0x6F, _, _, _, _]
+            && module.ResolveMethod(BitConverter.ToInt32(call, 1), arguments, null)?.Name == nameof(List<>.AsReadOnly);
+        var field = call is [] || isView ? module.ResolveField(BitConverter.ToInt32(code, 2), arguments, null) : null;
+        return field is not null && (field.FieldType == property.PropertyType || IsCollection(field.FieldType)) ? field : null;
+    }
+
+    /// <summary>In <c>Price => _price / 100</c> the names match too, but the field must not get the property's value.</summary>
+    private static void SetUnlessComputed(PropertyInfo property, FieldInfo field, object owner, object? value)
+    {
+        var before = field.GetValue(owner);
+        if (before is not null && Equals(property.GetValue(owner), value)) return;
+        field.SetValue(owner, value);
+        if (!Equals(property.GetValue(owner), value)) field.SetValue(owner, before);
+    }
+}
