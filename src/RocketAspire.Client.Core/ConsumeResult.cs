@@ -6,8 +6,8 @@ namespace RocketAspire.Client;
 
 /// <summary>
 /// The result of a message handler, which decides whether the message is finished, retried or moved to the dead letter topic. An exception
-/// from the handler counts as <see cref="RetryLater"/>, or as <see cref="Suspend"/> in an orderly consumer. A broadcasting consumer drops
-/// the message instead of retrying it, unless it is orderly.
+/// from the handler counts as <see cref="RetryLater"/>, or as <see cref="Suspend"/> in an orderly consumer. A broadcasting consumer
+/// retries the message itself, ignores delay levels, and drops what would become a dead letter.
 /// </summary>
 public readonly record struct ConsumeResult
 {

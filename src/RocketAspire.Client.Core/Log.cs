@@ -87,7 +87,8 @@ internal static partial class Log
     [LoggerMessage(71, LogLevel.Warning, "Message {Message} goes to the dead letters without its reason '{Reason}': {Problem}")]
     public static partial void ReasonNotStored(ILogger logger, string message, string reason, string problem);
 
-    [LoggerMessage(21, LogLevel.Warning, "The handler failed for message {Message} of {Queue}. Broadcasting consumers don't retry messages")]
+    [LoggerMessage(21, LogLevel.Warning, "The handler failed for message {Message} of {Queue}, and no retry follows. "
+        + "This member drops it, because broadcasting has no dead letters")]
     public static partial void BroadcastLost(ILogger logger, string message, MessageQueue queue);
 
     [LoggerMessage(22, LogLevel.Error, "The consumer could not apply the handler's result in queue {Queue}")]

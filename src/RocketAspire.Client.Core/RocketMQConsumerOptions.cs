@@ -140,16 +140,16 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     } = 100L * 1024 * 1024;
 
     /// <summary>
-    /// The size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with no
-    /// fetched messages may still pull once, so that full queues never block the others. The default is 256 MiB. It has no effect with
-    /// <see cref="Pop"/>.
+    /// The unpacked size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with
+    /// no fetched messages may still pull from a reserve. The default is an eighth of the heap's limit, which the consumers of a process
+    /// share, and at most 256 MiB. It has no effect with <see cref="Pop"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public long TotalPrefetchBytes
     {
         get;
         init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(TotalPrefetchBytes), value, "must be at least 1");
-    } = 256L * 1024 * 1024;
+    } = PrefetchBudget.DefaultBytes;
 
     /// <summary>
     /// Whether the consumer starts paused. It then joins the group and takes its queues, but delivers nothing until you call
@@ -166,7 +166,7 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// How many times a failed message is retried before it moves to the dead letter topic. The default, null, uses the group's limit at
-    /// the broker, normally 16, and is no limit if you set <see cref="Orderly"/> to true. A broadcasting consumer ignores this limit.
+    /// the broker, normally 16, and is no limit if you set <see cref="Orderly"/> to true. A broadcasting consumer then drops the message.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }

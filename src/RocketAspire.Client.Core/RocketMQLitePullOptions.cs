@@ -54,15 +54,16 @@ public sealed record RocketMQLitePullOptions : RocketMQEndpointOptions
     } = 100L * 1024 * 1024;
 
     /// <summary>
-    /// The size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with no
-    /// fetched messages may still pull once, so that full queues never block the others. The default is 256 MiB.
+    /// The unpacked size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with
+    /// no fetched messages may still pull from a reserve. The default is an eighth of the heap's limit, which the consumers of a process
+    /// share, and at most 256 MiB.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public long TotalPrefetchBytes
     {
         get;
         init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(TotalPrefetchBytes), value, "must be at least 1");
-    } = 256L * 1024 * 1024;
+    } = Consuming.PrefetchBudget.DefaultBytes;
 
     /// <summary>How long a broker may hold a pull open while the queue has no new messages. The default is 15 seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
@@ -17,6 +18,7 @@ public sealed class RocketMQReceivedMessage
     private Dictionary<string, string>? _properties;
     private ReadOnlyMemory<byte> _body;
     private bool _unpacked;
+    private long _weight;
 
     /// <param name="record">The record as the broker sent it.</param>
     /// <param name="brokerName">The broker group of the queue.</param>
@@ -96,7 +98,7 @@ public sealed class RocketMQReceivedMessage
     public string? Tag { get; }
 
     /// <summary>
-    /// The body, which is decompressed on first use. It can keep the broker's whole response in memory, so copy it if you hold it for long.
+    /// The decompressed body. It can keep the broker's whole response in memory, so copy it if you hold it for long.
     /// </summary>
     /// <exception cref="InvalidDataException">The compressed body is damaged.</exception>
     public ReadOnlyMemory<byte> Body
@@ -186,6 +188,9 @@ public sealed class RocketMQReceivedMessage
     /// <summary>The consumer has finished the message. Guarded by the queue's lock.</summary>
     internal bool Finished { get; set; }
 
+    /// <summary>Null: the message wasn't pulled into a consumer's queue.</summary>
+    internal QueuePlace? Place { get; set; }
+
     /// <summary>The broker no longer stores the message and may have reused its offset. Guarded by the queue's lock.</summary>
     internal bool IsGoneAtBroker { get; set; }
 
@@ -242,4 +247,26 @@ public sealed class RocketMQReceivedMessage
     public IDisposable? BeginProcessing() => ReaderSpans.Process(this);
 
     public override string ToString() => $"{MessageId} ({Queue} at {QueueOffset})";
+
+    /// <summary>Returns the bytes that the message occupies, always the same number. Only unpacking tells the size of a body.</summary>
+    internal long Weigh()
+    {
+        if (_weight > 0) return _weight;
+        _weight = Record.TotalSize;
+        try
+        {
+            if ((Record.SysFlag & MessageSysFlag.Compressed) != 0) _weight += Body.Length;
+        }
+        catch (InvalidDataException)
+        {
+            // The application gets this exception when it reads the body.
+        }
+        catch (OutOfMemoryException)
+        {
+            // Its handler unpacks it again, and a failure there is logged and retried. Until then the consumer fetches less.
+            _weight += MessageCompression.MaxUnpackedBytes;
+        }
+
+        return _weight;
+    }
 }

@@ -241,6 +241,11 @@ public sealed class RemotingConnection
             // A client's calls fail with this reason, and it connects again for each attempt.
             Close(reason, _client is null ? reason : null);
         }
+        catch (OutOfMemoryException)
+        {
+            reason = "the process has no memory for a frame (OutOfMemoryException); give it more, or let it hold fewer messages";
+            Close(reason, reason);
+        }
         catch (AuthenticationException e)
         {
             reason = "TLS: " + (e.InnerException ?? e).Message.ReplaceLineEndings(" ");

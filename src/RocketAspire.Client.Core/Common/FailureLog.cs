@@ -64,9 +64,9 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
         }
     }
 
-    /// <summary>Notes a failed attempt. A refusal that doesn't pass by itself gets its warning at once.</summary>
+    /// <summary>Notes a failed attempt. A lack of memory, and a refusal that doesn't pass by itself, get their warning at once.</summary>
     public void Failed(string work, Exception error) =>
-        Note(work, ReasonOf(error), error is RocketMQException { IsTransient: false } ? KindOf(error) : null);
+        Note(work, ReasonOf(error), error is RocketMQException { IsTransient: false } or OutOfMemoryException ? KindOf(error) : null);
 
     public void Failed(string work, string reason) => Note(work, reason, null);
 

@@ -1,19 +1,11 @@
-using Microsoft.Extensions.Logging;
-
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>
 /// Concurrent consumers: failed messages go back to their broker, and the queue continues. When no broker accepts a message, this consumer
 /// retries it.
 /// </summary>
-internal sealed class ConcurrentResultPolicy(
-    RocketMQConsumerOptions options,
-    IOffsetStore offsets,
-    SendBack sendBack,
-    ConsumerCounters counters,
-    TimeProvider time,
-    ILogger logger
-) : IResultPolicy<ConsumerQueue>
+internal sealed class ConcurrentResultPolicy(IOffsetStore offsets, SendBack sendBack, ConsumerCounters counters, TimeProvider time)
+    : IResultPolicy<ConsumerQueue>
 {
     public bool MayDeliver(ConsumerQueue queue) => true;
 
@@ -22,15 +14,7 @@ internal sealed class ConcurrentResultPolicy(
     {
         counters.Consumed(messages[0].Topic, messages.Count, result.Action == ConsumeAction.Success, took);
         if (queue.IsDropped) return;
-        var done = messages;
-        if (!result.IsSuccessForAll)
-        {
-            if (options.MessageModel == MessageModel.Broadcasting)
-                Log.BroadcastLost(logger, (result.Unreadable?.Keys.First() ?? messages[0]).MessageId, queue.Queue);
-            else
-                done = await ReturnAsync(queue, messages, result, error, pool).ConfigureAwait(false);
-        }
-
+        var done = result.IsSuccessForAll ? messages : await ReturnAsync(queue, messages, result, error, pool).ConfigureAwait(false);
         queue.Finish(done, offsets);
     }
 

@@ -11,9 +11,9 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 {
     private readonly Lock _gate = new();
 
-    // Guarded by _gate. _unfinished also contains finished messages behind the first unfinished one; _pending contains the messages that no
-    // handler has received; _held contains those whose topic is paused, although the queue isn't.
-    private readonly Queue<RocketMQReceivedMessage> _unfinished = [];
+    // Guarded by _gate. _unfinished also has the places of finished messages behind the first unfinished one; _pending contains the
+    // messages that no handler has received; _held contains those whose topic is paused, although the queue isn't.
+    private readonly Queue<QueuePlace> _unfinished = [];
     private readonly Queue<RocketMQReceivedMessage> _pending = [];
     private readonly List<RocketMQReceivedMessage> _returned = [];
     private readonly List<RocketMQReceivedMessage> _held = [];
@@ -77,7 +77,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
     {
         get
         {
-            lock (_gate) return _unfinished.TryPeek(out var first) ? first.QueueOffset : _next;
+            lock (_gate) return _unfinished.TryPeek(out var first) ? first.Offset : _next;
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
     {
         get
         {
-            lock (_gate) return (_count, _bytes, _unfinished.TryPeek(out var first) ? first.QueueOffset : 0, _count == 0 ? 0 : _next - 1);
+            lock (_gate) return (_count, _bytes, _unfinished.TryPeek(out var first) ? first.Offset : 0, _count == 0 ? 0 : _next - 1);
         }
     }
 
@@ -117,9 +117,9 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
             _next = next;
             for (var left = _unfinished.Count; left > 0; left--)
             {
-                var message = _unfinished.Dequeue();
-                if (message.QueueOffset < next) _unfinished.Enqueue(message);
-                else message.IsGoneAtBroker = true;
+                var place = _unfinished.Dequeue();
+                if (place.Offset < next) _unfinished.Enqueue(place);
+                else place.Message?.IsGoneAtBroker = true;
             }
         }
     }
@@ -132,27 +132,28 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         lock (_gate)
         {
             if (_dropped || _next != asked) return false;
+            var bytes = 0L;
             foreach (var message in messages)
             {
-                _unfinished.Enqueue(message);
+                message.Place = new(message);
+                _unfinished.Enqueue(message.Place);
                 _pending.Enqueue(message);
-                _bytes += message.Record.TotalSize;
-                buffered?.Add(message.Record.TotalSize);
+                bytes += message.Weigh();
             }
 
+            _bytes += bytes;
+            buffered?.Add(bytes);
             _count += messages.Count;
             _next = next;
             return true;
         }
     }
 
-    /// <summary>
-    /// Whether the consumer has room for another pull. A queue without messages always has, so that full queues never stop the others.
-    /// </summary>
-    public bool HasShare(long maxTotalBytes)
+    /// <summary>Whether the consumer has room for another pull.</summary>
+    public bool HasShare()
     {
-        if (buffered is null || buffered.Total < maxTotalBytes) return true;
-        lock (_gate) return _count == 0;
+        if (buffered is null || buffered.Room > 0) return true;
+        lock (_gate) return _count == 0 && buffered.RoomWithReserve > 0;
     }
 
     /// <summary>Completes when the queue has room for more messages, or is dropped.</summary>
@@ -228,13 +229,14 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
                 if (message.Finished) continue;
                 message.Finished = true;
                 _count--;
-                _bytes -= message.Record.TotalSize;
-                if (!_dropped) buffered?.Add(-message.Record.TotalSize);
+                message.Place?.Message = null;
+                _bytes -= message.Weigh();
+                if (!_dropped) buffered?.Add(-message.Weigh());
             }
 
-            while (_unfinished.TryPeek(out var first) && first.Finished) _unfinished.Dequeue();
+            while (_unfinished.TryPeek(out var first) && first.Message is null) _unfinished.Dequeue();
             // Inside the lock, so that of two concurrent calls the later progress is kept.
-            offsets?.Note(Queue, _unfinished.TryPeek(out var unfinished) ? unfinished.QueueOffset : _next);
+            offsets?.Note(Queue, _unfinished.TryPeek(out var unfinished) ? unfinished.Offset : _next);
             if (_room is not null && HasRoom()) WakeFetcher();
         }
     }
@@ -278,7 +280,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
     private bool HasRoom() =>
         _count < _limits.Count && _bytes < _limits.Bytes
-        && (!_unfinished.TryPeek(out var first) || _next - first.QueueOffset <= _limits.Span);
+        && (!_unfinished.TryPeek(out var first) || _next - first.Offset <= _limits.Span);
 
     private void WakeFetcher()
     {

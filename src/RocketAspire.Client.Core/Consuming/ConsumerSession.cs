@@ -11,6 +11,7 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 internal sealed class ConsumerSession : GroupSession
 {
+    private readonly BufferedBytes _buffered;
     private readonly ILogger _logger;
     private readonly Rebalancer? _rebalancer;
     private readonly WakeableLoop _persist;
@@ -41,10 +42,10 @@ internal sealed class ConsumerSession : GroupSession
         }
 
         _duplicateIds = new DuplicateIdWatch(client, Calls, logger);
-        var buffered = new BufferedBytes();
+        _buffered = new BufferedBytes(settings.Fetch.MaxTotalBytes, PrefetchBudget.OfProcess);
         var events = new AssignmentEvents(
             settings.QueuesAssigned, settings.QueuesRevoked, settings.AssignmentTimeout, client.Time, logger);
-        ConsumerQueue Create(MessageQueue queue) => new(queue, Pauses, buffered) { IsOrdered = Order.IsOrdered };
+        ConsumerQueue Create(MessageQueue queue) => new(queue, Pauses, _buffered) { IsOrdered = Order.IsOrdered };
         Queues = new AssignedQueues(Offsets, Locks, Create, FetchAsync, events, Rebalance, logger)
         {
             Group = settings.Group,
@@ -216,7 +217,7 @@ internal sealed class ConsumerSession : GroupSession
     {
         var subscription = SubscriptionOf(queue.Queue.Topic) ?? new SubscriptionData { Topic = queue.Queue.Topic };
         var cursor = new QueueCursor(queue, Settings.Fetch, Offsets, Starts, Tails.Of(queue.Queue), Calls);
-        var intake = new QueueIntake(queue, Settings.Fetch, subscription, Offsets, Counters, _arrived);
+        var intake = new QueueIntake(queue, Settings.Fetch, subscription, Offsets, Counters, _buffered, _arrived);
         var fetcher = new QueueFetcher(Client, Settings.Fetch, subscription, cursor, intake, MayFetch, _logger)
         {
             Order = Order,

@@ -45,8 +45,6 @@ internal static class IgnoredOptions
             Log.OptionIgnored(logger, options.Group, nameof(options.ConsumeBatchSize), "Only StartBatchAsync passes batches to a handler");
         if (options is { MessageModel: MessageModel.Clustering, OffsetFile: not null })
             Log.OptionIgnored(logger, options.Group, nameof(options.OffsetFile), "Brokers store the progress, except with Broadcasting");
-        if (options is { MessageModel: MessageModel.Broadcasting, MaxReconsumeTimes: not null })
-            Log.OptionIgnored(logger, options.Group, nameof(options.MaxReconsumeTimes), "Only Clustering has retries and dead letters");
     }
 
     public static void Report(RocketMQEndpointOptions options, ILogger logger)

@@ -7,15 +7,13 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOptions options, string group, GroupOrder order)
 {
-    private const int LongestPauseSeconds = 30;
-
     private readonly RetryLimit _limit = new(client, group, options.MaxReconsumeTimes);
     private readonly RetryDelays _delays = new(client);
 
     /// <summary>Returns the pause after a message has failed.</summary>
     /// <param name="retries">How often the message had come again before this failure.</param>
-    public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) => result.SuspendFor
-        ?? result.PauseOr(options.SuspendTime ?? TimeSpan.FromSeconds(Math.Min(Math.Pow(2, retries), LongestPauseSeconds)));
+    public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) =>
+        result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? GrowingPause.After(retries));
 
     /// <param name="retries">How often the message had come again before this failure.</param>
     /// <param name="failingSince">The message's first failure, as a timestamp of the monotonic clock.</param>

@@ -66,8 +66,9 @@ internal sealed class OrderlyResultPolicy(
         var isDeadLetter = result.Action == ConsumeAction.DeadLetter;
         if (options.MessageModel == MessageModel.Broadcasting)
         {
-            if (isDeadLetter) Log.BroadcastLost(logger, message.MessageId, queue.Queue);
-            return isDeadLetter;
+            var isDropped = isDeadLetter || message.ReconsumeTimes >= options.MaxReconsumeTimes;
+            if (isDropped) Log.BroadcastLost(logger, message.MessageId, queue.Queue);
+            return isDropped;
         }
 
         var since = _failingSince.GetValue(message, _ => new(_time.GetTimestamp())).Value;

@@ -19,7 +19,9 @@ internal sealed class QueueConsumption : IConsumption
             (message, token) => handler.CallAsync([message], token), logger);
         var sendBack = new SendBack(client, options.MaxReconsumeTimes, group, logger);
         var ordered = new OrderlyResultPolicy(options, _session, sendBack, logger);
-        var concurrent = new ConcurrentResultPolicy(options, _session.Offsets, sendBack, _session.Counters, client.Time, logger);
+        IResultPolicy<ConsumerQueue> concurrent = options.MessageModel == MessageModel.Broadcasting
+            ? new BroadcastResultPolicy(options, _session.Offsets, _session.Counters, client.Time, logger)
+            : new ConcurrentResultPolicy(_session.Offsets, sendBack, _session.Counters, client.Time);
         _pool = new(options, handler, new PolicyOfQueue(ordered, concurrent), client.Time, logger, overloadChanged);
     }
 
@@ -46,7 +48,8 @@ internal sealed class QueueConsumption : IConsumption
 
     public ValueTask LeaveAsync() => _session.LeaveAsync();
 
-    private sealed class PolicyOfQueue(OrderlyResultPolicy ordered, ConcurrentResultPolicy concurrent) : IResultPolicy<ConsumerQueue>
+    private sealed class PolicyOfQueue(IResultPolicy<ConsumerQueue> ordered, IResultPolicy<ConsumerQueue> concurrent)
+        : IResultPolicy<ConsumerQueue>
     {
         public bool MayDeliver(ConsumerQueue queue) => Of(queue).MayDeliver(queue);
 

@@ -109,7 +109,7 @@ internal sealed class QueueFetcher(
                 // Also in a paused queue, so that messages which arrive during the pause aren't before the start of a new group.
                 if (mayBegin && _queue.NextOffset < 0) await cursor.BeginAsync(stop).ConfigureAwait(false);
                 if (mayBegin) _queue.SetStarted();
-                if (!mayBegin || _queue.IsPaused || _queue.IsPausedByConsumer || !_queue.HasShare(settings.MaxTotalBytes))
+                if (!mayBegin || _queue.IsPaused || _queue.IsPausedByConsumer || !_queue.HasShare())
                 {
                     if (_queue.Refusal is null) EndFailure();
                     await Task.Delay(PausedDelay, client.Time, stop).ConfigureAwait(false);
@@ -118,7 +118,7 @@ internal sealed class QueueFetcher(
 
                 var room = _queue.WaitForRoomAsync(settings.MaxCount, settings.MaxBytes, _queue.IsOrdered ? int.MaxValue : settings.MaxSpan);
                 if (!room.IsCompleted) await room.ConfigureAwait(false);
-                else if (!_queue.IsDropped) await PullAsync(stop).ConfigureAwait(false);
+                else if (!_queue.IsDropped) await PullWithRoomAsync(stop).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (_queue.IsDropped)
             {
@@ -136,6 +136,20 @@ internal sealed class QueueFetcher(
                 NoteFailure(e);
                 await Task.Delay(Jitter.Of(FailureDelay), client.Time, CancellationToken.None).ConfigureAwait(false);
             }
+        }
+    }
+
+    private async ValueTask PullWithRoomAsync(CancellationToken cancellationToken)
+    {
+        // A broker that doesn't answer must not keep room from the others.
+        if (!_hasFailed) intake.Reserve();
+        try
+        {
+            await PullAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            intake.Release();
         }
     }
 
@@ -179,8 +193,8 @@ internal sealed class QueueFetcher(
             await FollowAsync(cancellationToken).ConfigureAwait(false);
         else if (result.Status == PullStatus.OffsetIllegal)
             await CorrectAsync(asked, result, cancellationToken).ConfigureAwait(false);
-        else if (intake.Take(asked, result, client.Time.GetElapsedTime(started)))
-            cursor.Tail.Pass(node, asked, result, subscription, started, standsIn);
+        else if (intake.Take(asked, result, client.Time.GetElapsedTime(started)) is { } taken)
+            cursor.Tail.Pass(node, asked, taken, subscription, started, standsIn);
     }
 
     /// <summary>A master that has restarted or changed knows no locks, and may have given this one to another member.</summary>

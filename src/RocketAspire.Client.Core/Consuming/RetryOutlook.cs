@@ -13,37 +13,35 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
 
     private readonly RetryLimit _limit = new(client, group, options.MaxReconsumeTimes);
 
+    private bool IsBroadcast => options.MessageModel == MessageModel.Broadcasting;
+
     public async Task<string> OfAsync(RocketMQReceivedMessage message, GroupOrder? order)
     {
-        var isBroadcast = options.MessageModel == MessageModel.Broadcasting;
+        var retries = message.ReconsumeTimes;
         if (order is { IsOrdered: true })
-        {
-            var own = order.IsDeclared ? await LimitAsync(message.Queue).ConfigureAwait(false) : options.MaxReconsumeTimes;
-            return InOrder(message.ReconsumeTimes, isBroadcast ? null : own);
-        }
+            return InOrder(retries, order.IsDeclared ? await LimitAsync(message.Queue).ConfigureAwait(false) : options.MaxReconsumeTimes);
 
-        if (isBroadcast) return "a broadcasting group has no retries";
+        var limit = IsBroadcast ? BroadcastResultPolicy.LimitOf(options) : await LimitAsync(message.Queue).ConfigureAwait(false);
+        if (retries >= limit) return UsedUp(limit);
+        if (IsBroadcast) return $"retry {retries + 1} of {limit} follows in {(int)GrowingPause.After(retries).TotalSeconds} s";
 
-        var limit = await LimitAsync(message.Queue).ConfigureAwait(false);
-        if (message.ReconsumeTimes >= limit) return UsedUp(limit);
-
-        var retry = message.ReconsumeTimes + 1;
-        var delay = DefaultDelays[Math.Min(SendBack.FirstRetryLevel + message.ReconsumeTimes, DefaultDelays.Length) - 1];
+        var delay = DefaultDelays[Math.Min(SendBack.FirstRetryLevel + retries, DefaultDelays.Length) - 1];
         var most = limit is null ? $"the group's limit ({RetryLimit.Default} by default)" : $"{limit}";
-        return $"retry {retry} of {most} follows in {delay}, with the broker's default delays";
+        return $"retry {retries + 1} of {most} follows in {delay}, with the broker's default delays";
     }
 
-    private static string UsedUp(int? limit) => $"its {limit} retries are used up, so it becomes a dead letter";
+    private string UsedUp(int? limit) =>
+        $"its {limit} retries are used up, so {(IsBroadcast ? "this member drops it" : "it becomes a dead letter")}";
 
     private string InOrder(int retries, int? limit)
     {
-        var countsRetries = options.SuspendTime is not null || limit == 0;
+        var countsRetries = options.SuspendTime is not null || limit == 0 || IsBroadcast;
         if (countsRetries && retries >= limit) return UsedUp(limit);
         var seconds = OrderedRetries.PauseAfter(retries, ConsumeResult.Suspend, options).TotalSeconds;
         var next = $"follows in {seconds.ToString("0.###", CultureInfo.InvariantCulture)} s, and its queue waits";
-        return limit is null ? $"retry {retries + 1} without a limit {next}"
-            : countsRetries ? $"retry {retries + 1} of {limit} {next}"
-            : $"retry {retries + 1} {next}, until it has failed for as long as {limit} retries take in a plain group";
+        if (limit is null) return $"retry {retries + 1} without a limit {next}";
+        if (countsRetries) return $"retry {retries + 1} of {limit} {next}";
+        return $"retry {retries + 1} {next}, until it has failed for as long as {limit} retries take in a plain group";
     }
 
     private async Task<int?> LimitAsync(MessageQueue queue)

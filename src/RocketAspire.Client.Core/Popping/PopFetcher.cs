@@ -47,7 +47,7 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
         var reserved = await inbox.ReserveAsync(most, stop).ConfigureAwait(false);
         // A pause may have begun during the wait for room.
         var isWanted = source.Queues.Where(queue => queueId < 0 || queue.QueueId == queueId).All(inbox.Wants) && !source.IsRetired;
-        var max = isOrdered ? options.PullBatchSize : Math.Max(1, reserved);
+        var max = isOrdered ? inbox.OrderlyBatchSize : Math.Max(1, reserved);
         var wait = waits ? _wait : TimeSpan.Zero;
         var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, isOrdered) : Task.FromResult<List<PopLease>>([]));
         // A stopping consumer gives back what this pop brings.

@@ -11,7 +11,7 @@ namespace RocketAspire.Client.Popping;
 /// </summary>
 /// <remarks>
 /// It has <c>Concurrency</c> times the smallest batch size of the handlers as places. In an ordered group a place is a queue, with up to 32
-/// messages. What finds no free handler within 2 to 4 s goes back.
+/// messages. Large messages get fewer places. What finds no free handler within 2 to 4 s goes back.
 /// </remarks>
 /// <param name="offer">Schedules the delivery of a queue's messages.</param>
 /// <param name="hung">Counts the handlers that have exceeded their timeout, and whose workers were replaced.</param>
@@ -30,15 +30,24 @@ internal sealed class PopInbox(
     private readonly ChangeSignal _changed = new();
     private readonly string _retryTopic = TopicNames.Retry(session.Settings.Group);
     private readonly int _batchSize = options.Routes?.SmallestBatch ?? options.ConsumeBatchSize;
+    private readonly BufferedBytes _buffered = new(PrefetchBudget.OfProcess.LimitBytes, PrefetchBudget.OfProcess);
     private volatile bool _isClosed;
+
+    // The largest message of the last pop. At first it is the largest that brokers accept by default.
+    private long _messageBytes = 4 * 1024 * 1024;
     private int _inHand;
     private int _reserved;
 
+    /// <summary>The most messages that an ordered pop asks for.</summary>
+    public int OrderlyBatchSize => (int)Math.Clamp(MessagesIn(_buffered.Room), 1, options.PullBatchSize);
+
     /// <summary>Free places: for messages or, in order, for queues.</summary>
-    private long Room => _isClosed ? 0 : -Volatile.Read(ref _reserved) + (session.IsInOrder
+    private long Room => _isClosed ? 0 : Math.Min(RoomAtHandlers, MessagesIn(_buffered.RoomWithReserve)) - Volatile.Read(ref _reserved);
+
+    private long RoomAtHandlers => session.IsInOrder
         ? options.Concurrency + hung() - _queues.Count(static pair => pair.Value.IsBusy)
         : _batchSize > 1 && _queues.Sum(static pair => pair.Value.Running) >= options.Concurrency + hung() ? 0
-        : ((long)options.Concurrency * _batchSize) - Volatile.Read(ref _inHand));
+        : ((long)options.Concurrency * _batchSize) - Volatile.Read(ref _inHand);
 
     /// <summary>Whether a pop may take messages of this queue now.</summary>
     public bool Wants(MessageQueue queue) =>
@@ -72,6 +81,8 @@ internal sealed class PopInbox(
     /// <summary>Takes the messages of a pop in place of its reservation.</summary>
     public void Put(List<PopLease> leases, int reserved)
     {
+        if (leases.Count > 0) Volatile.Write(ref _messageBytes, leases.Max(static lease => lease.Message.Weigh()));
+        _buffered.Add(leases.Sum(static lease => lease.Message.Weigh()));
         lock (_gate)
         {
             Interlocked.Add(ref _inHand, leases.Count);
@@ -87,7 +98,12 @@ internal sealed class PopInbox(
     public void Release(PopLease lease)
     {
         lease.Message.Finished = true;
-        if (keeper.Remove(lease)) Interlocked.Decrement(ref _inHand);
+        if (keeper.Remove(lease))
+        {
+            Interlocked.Decrement(ref _inHand);
+            _buffered.Add(-lease.Message.Weigh());
+        }
+
         _changed.Raise();
     }
 
@@ -144,6 +160,8 @@ internal sealed class PopInbox(
         lease.PutOff(delay);
         await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
     }
+
+    private long MessagesIn(long freeBytes) => freeBytes <= 0 ? 0 : Math.Max(1, freeBytes / Math.Max(1, Volatile.Read(ref _messageBytes)));
 
     private bool MayKeep(PopLease lease) =>
         !_isClosed && !session.Pauses.Covers(lease.Message.Queue) && session.SubscriptionOf(lease.Source.Topic) is not null;

@@ -1,0 +1,54 @@
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Client.Tests;
+
+/// <summary>A broadcasting member retries a failed message itself.</summary>
+public sealed class BroadcastRetryTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_message_whose_handler_throws_comes_again_while_the_queue_continues()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var options = await BroadcastAsync(cluster, messages: 2);
+        var received = new Received();
+
+        await using var consumer = await RocketMQConsumer.StartAsync(options with { Concurrency = 1 }, (message, _) =>
+            message is { QueueOffset: 0, ReconsumeTimes: 0 } ? throw new IOException("busy") : new(received.Add(message)), Ct);
+
+        await received.HasAsync(2);
+        Assert.Equal([(0, 1), (1, 0)], received.Messages.Select(static one => ((int)one.QueueOffset, one.ReconsumeTimes)).Order());
+    }
+
+    [Theory]
+    [InlineData(false, null, 17)]
+    [InlineData(false, 2, 3)]
+    [InlineData(true, 2, 3)]
+    public async Task A_message_is_dropped_with_a_warning_when_its_retries_are_used_up(bool isOrderly, int? limit, int expected)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        using var logs = new CollectedLogs();
+        var options = await BroadcastAsync(cluster, messages: 1);
+        options = options with { Orderly = isOrderly, MaxReconsumeTimes = limit, LoggerFactory = logs };
+        var calls = 0;
+
+        await using var consumer = await RocketMQConsumer.StartAsync(options, (_, _) =>
+        {
+            Interlocked.Increment(ref calls);
+            return new(ConsumeResult.RetryAfter(TimeSpan.Zero));
+        }, Ct);
+
+        await Eventually.TrueAsync("the end of the message", () => consumer.Queues.Any(static queue => queue.Progress == 1));
+        Assert.Equal(expected, calls);
+        Assert.True(logs.Contains("no retry follows"));
+    }
+
+    private static async Task<RocketMQConsumerOptions> BroadcastAsync(EmbeddedCluster cluster, int messages)
+    {
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        for (var i = 0; i < messages; i++) await producer.SendAsync(topic, i, Ct);
+        return cluster.Consumer(topic) with { MessageModel = MessageModel.Broadcasting, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
+    }
+}
