@@ -62,17 +62,16 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
         var (retry, diedMs) = (TopicNames.Retry(group), letter.Record.StoreTimestamp);
         var masters = await MastersAsync(topic).ConfigureAwait(false);
         var retryMasters = await MastersAsync(retry).ConfigureAwait(false);
-        List<Task<bool>> searches = [];
-        foreach (var id in (string[])[letter.Id, mark])
-        {
+        string[] ids = [letter.Id, mark];
+        List<Task<bool>> searches =
+        [
             // The index also finds a copy in a queue that its topic has lost since.
-            searches.AddRange(masters.Select(master => SearchAsync(master, topic, id, null, IsCopy)));
-            searches.AddRange(retryMasters.Select(master => SearchAsync(master, retry, id, (mark, diedMs - LookBackMs), IsCopy)));
-        }
-
+            .. masters.Select(master => SearchAsync(master, topic, ids, null, IsCopy)),
+            .. retryMasters.Select(master => SearchAsync(master, retry, ids, (mark, diedMs - LookBackMs), IsCopy)),
+        ];
         // A popping group gets the original again, with its own id, as it did for the retries before the letter.
         foreach (var popRetry in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(topic, group, v2)).Distinct())
-            searches.AddRange(masters.Select(master => SearchAsync(master, popRetry, letter.Id, (letter.Id, diedMs), IsRevival)));
+            searches.AddRange(masters.Select(master => SearchAsync(master, popRetry, [letter.Id], (letter.Id, diedMs), IsRevival)));
         return (await Task.WhenAll(searches).ConfigureAwait(false)).Contains(true);
 
         bool IsCopy(MessageRecord copy) => NamesOf(copy).Contains(mark);
@@ -106,7 +105,7 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
 
     /// <param name="recent">The copy's id or mark, and the time after which a retry topic has it. Null: only the index is asked.</param>
     private async Task<bool> SearchAsync(
-        string master, string topic, string id, (string Name, long AfterMs)? recent, Predicate<MessageRecord> matches)
+        string master, string topic, string[] ids, (string Name, long AfterMs)? recent, Predicate<MessageRecord> matches)
     {
         try
         {
@@ -115,7 +114,9 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
                 var isAbsent = letters > 1 && recent is var (name, ms)
                     && !await RetriesOf(master, topic, ms).MayHaveAsync(name, ms).ConfigureAwait(false);
                 if (isAbsent) return false;
-                return (await call.Admin.Messages.FindAtAsync(master, topic, id, call.Token).ConfigureAwait(false)).Exists(matches);
+                var found = await Task.WhenAll(ids.Select(id => call.Admin.Messages.FindAtAsync(master, topic, id, call.Token)))
+                    .ConfigureAwait(false);
+                return Array.Exists(found, records => records.Exists(matches));
             }
         }
         catch (Remoting.RemotingConnectException)

@@ -33,8 +33,9 @@ public sealed partial class ClientOptionsTests
     {
         var name = cells[0].Trim('`');
         var defaults = Kinds.Select(kind => Format(name, kind.DefaultOf(name))).OfType<string>().Distinct().ToList();
-        // The page describes other defaults in words, such as those that are null.
-        if (defaults.Count == 0) Assert.DoesNotMatch(@"^(\d|`true`|`false`)", cells[3]);
+        // The page describes other defaults in words: those that are null, and one that depends on the machine's memory.
+        if (defaults.Count == 0 || name == nameof(RocketMQConsumerOptions.TotalPrefetchBytes))
+            Assert.DoesNotMatch(@"^(\d|`true`|`false`)", cells[3]);
         else Assert.Equal(defaults, [cells[3]]);
         Assert.NotEmpty(cells[4]);
     });

@@ -116,7 +116,8 @@ internal sealed class QueueFetcher(
                     continue;
                 }
 
-                var room = _queue.WaitForRoomAsync(settings.MaxCount, settings.MaxBytes, _queue.IsOrdered ? int.MaxValue : settings.MaxSpan);
+                var maxSpan = _queue.IsOrdered ? int.MaxValue : settings.MaxSpan;
+                var room = _queue.WaitForRoomAsync(settings.MaxCount, settings.MaxBytes, maxSpan);
                 if (!room.IsCompleted) await room.ConfigureAwait(false);
                 else if (!_queue.IsDropped) await PullWithRoomAsync(stop).ConfigureAwait(false);
             }

@@ -54,7 +54,7 @@ internal sealed class QueueStarts(
     // The configured starts of the queues that wait for their master.
     private readonly ConcurrentDictionary<MessageQueue, long> _startsAtSlave = new();
 
-    private readonly WaitingMessages _waiting = new(calls, logger);
+    private readonly FirstStartReport _waiting = new(calls, logger);
     private readonly GroupProgressTime _progressTime = new(offsets, calls);
 
     private bool IsRemote => offsets is RemoteOffsetStore;

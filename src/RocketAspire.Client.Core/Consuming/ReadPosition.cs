@@ -12,7 +12,8 @@ internal readonly record struct SeenMessage(long Offset, long PhysicalOffset, lo
     public static SeenMessage Of(MessageRecord record, long seenAt) =>
         new(record.QueueOffset, record.PhysicalOffset, record.StoreTimestamp, record.BornTimestamp, record.BodyCrc, seenAt);
 
-    public bool Is(MessageRecord record) => record.StoreTimestamp == StoredMs && record.BornTimestamp == BornMs && record.BodyCrc == BodyCrc;
+    public bool Is(MessageRecord record) =>
+        record.StoreTimestamp == StoredMs && record.BornTimestamp == BornMs && record.BodyCrc == BodyCrc;
 }
 
 /// <summary>How far a consumer has read a queue, and what it knows about the messages before that offset.</summary>

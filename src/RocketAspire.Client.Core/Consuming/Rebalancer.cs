@@ -167,7 +167,9 @@ internal sealed class Rebalancer : IAsyncDisposable
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var isMember = members.Contains(_client.ClientId);
         var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
-        var reread = isMember ? await Tails.ToRereadAsync(queues.Readable, mine, _queues.Find, cancellationToken).ConfigureAwait(false) : [];
+        var reread = isMember
+            ? await Tails.ToRereadAsync(queues.Readable, mine, _queues.Find, cancellationToken).ConfigureAwait(false)
+            : [];
         var hasAll = await TakeAsync(topic, mine, reread, cancellationToken).ConfigureAwait(false);
         if (!hasAll || !isMember) return false;
         Settled.Add(topic);

@@ -61,8 +61,9 @@ internal sealed class OutboxRegistration(Type context, string connection, string
             foreach (var configuration in (IConfiguration?[])[given, services.GetService<IConfiguration>()])
             {
                 if (configuration?.GetSection(Section) is not { } section) continue;
-                section.Bind(settings);
-                SectionCheck.CheckPlain(section, settings.GetType().GetProperties(), services.GetRequiredService<SettingsReport>());
+                var known = settings.GetType().GetProperties();
+                PlainValues.Bind(section, known, () => section.Bind(settings));
+                SectionCheck.CheckPlain(section, known, services.GetRequiredService<SettingsReport>());
             }
 
             return settings;

@@ -5,7 +5,7 @@ namespace RocketAspire.Client.Consuming;
 
 /// <summary>Logs how many messages wait for a group that starts at the first one, in one line for each topic and broker.</summary>
 /// <remarks>Brokers answer with offset 0 for a young queue without an offset, so each queue at 0 counts as unread.</remarks>
-internal sealed class WaitingMessages(ConsumerGroupCalls calls, ILogger logger)
+internal sealed class FirstStartReport(ConsumerGroupCalls calls, ILogger logger)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<MessageQueue, Task> _reports = [];
