@@ -94,6 +94,8 @@ public sealed class RocketMQReceivedMessage
     /// </summary>
     public string? DeadLetterReason => Property(DeadLetters.ReasonProperty);
 
+    internal bool IsDeadLetter => WireTopic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
+
     /// <summary>The tag that the producer set, or null.</summary>
     public string? Tag { get; }
 
@@ -223,11 +225,13 @@ public sealed class RocketMQReceivedMessage
 
     /// <summary>
     /// Creates a copy that you can send, for example to forward the message or to replay a dead letter. The copy has the same body, tag,
-    /// keys, sharding key, priority, Lite topic, flag and <see cref="UserProperties"/>, but gets a new id.
+    /// keys, sharding key, priority, Lite topic, flag and <see cref="UserProperties"/>. It gets a new id, except that a dead letter keeps
+    /// its id in its original topic, so that the inboxes of groups that have handled it skip it.
     /// </summary>
     /// <param name="topic">The topic of the copy. The default is <see cref="OriginalTopic"/>.</param>
     public RocketMQMessage ToMessage(string? topic = null) => new(topic ?? OriginalTopic, Body)
     {
+        MessageId = IsDeadLetter && (topic ?? OriginalTopic) == OriginalTopic ? MessageId : null,
         Tag = Tag,
         Keys = Keys,
         ShardingKey = ShardingKey,

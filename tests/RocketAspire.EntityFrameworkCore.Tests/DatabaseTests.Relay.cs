@@ -254,6 +254,23 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
+    public async Task A_postponed_message_does_not_fail_in_an_outage()
+    {
+        await using var site = await StartAsync();
+        var offers = 0;
+        var shop = await site.StartAsync(
+            builder => builder.BeforeSends(_ => Interlocked.Increment(ref offers) == 1
+                ? Task.CompletedTask
+                : throw new RocketMQBrokerNotFoundException("broker-a")),
+            static outbox => outbox.MaxRetryDelay = TimeSpan.FromMilliseconds(20));
+        await shop.SaveAsync(static db => db.Publish(new OrderPlaced(1), "ann", TimeSpan.FromDays(14)));
+
+        await Eventually.TrueAsync("offers after a failed one", () => Volatile.Read(ref offers) > 3);
+        var status = await shop.Outbox().GetStatusAsync(Ct);
+        Assert.Equal((1, 0, TimeSpan.Zero), (status.Pending, status.Failed, status.OldestAge));
+    }
+
+    [Fact]
     public async Task A_delay_that_an_earlier_version_has_marked_as_refused_no_longer_blocks_its_key()
     {
         await using var site = await StartAsync();

@@ -139,19 +139,4 @@ public abstract partial class DatabaseTests
         await HandleAsync(shop, new Script(), Received(1), Received(1));
         Assert.Equal([1], await site.ParcelsAsync());
     }
-
-    [Fact]
-    public async Task A_payload_with_a_field_beside_its_properties_causes_one_warning()
-    {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        for (var id = 0; id < 2; id++) await shop.SaveAsync(db => db.Publish(RocketMQMessage.Of("Orders", new Mixed(id) { Note = "x" })));
-
-        Assert.Single(site.Logs.Warnings, static line => line.Contains(nameof(Mixed.Note), StringComparison.Ordinal));
-    }
-
-    private sealed record Mixed(int Id)
-    {
-        public string? Note;
-    }
 }

@@ -39,6 +39,17 @@ public sealed class HandlerTests : SqliteSite
             await FailToSaveAsync(db.Add(new Order(7)).Context);
             db.Add(new Order(9));
         },
+        ["change after a cancellation"] = static async db =>
+        {
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(new CancellationToken(canceled: true)));
+            db.Add(new Order(9));
+        },
+        ["no commit"] = static async db =>
+        {
+            await db.SaveChangesAsync();
+            await db.Database.BeginTransactionAsync();
+            await db.Orders.ExecuteDeleteAsync();
+        },
     };
 
     [Fact]
@@ -94,6 +105,8 @@ public sealed class HandlerTests : SqliteSite
     [InlineData("nothing", true)]
     [InlineData("message after the save", true)]
     [InlineData("change after a failure", true)]
+    [InlineData("change after a cancellation", true)]
+    [InlineData("no commit", true)]
     public async Task A_handler_without_an_inbox_fails_for_changes_that_it_has_not_tried_to_save(string ending, bool fails)
     {
         await using var db = Site.Open();
@@ -104,6 +117,31 @@ public sealed class HandlerTests : SqliteSite
         var dead = await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct);
         Assert.Equal(fails ? 1 : 0, dead.Count);
         Assert.All(dead, static letter => Assert.Contains("AddRocketMQInbox<ShopDb>()", letter.DeadLetterReason));
+    }
+
+    [Fact]
+    public async Task A_replayed_dead_letter_has_no_second_effect_in_another_group_and_each_of_its_deaths_is_handled()
+    {
+        await Site.StartAsync(static builder =>
+        {
+            builder.Services.AddSingleton(new Script()).AddRocketMQInbox<ShopDb>();
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels");
+            builder.AddRocketMQConsumer<Rejecter>("rocketmq", group: "billing", topic: "Orders");
+        });
+        await SendAsync(1);
+        var letter = Assert.Single(await Site.RocketMQ.RunRetriesAsync("Orders", "billing", Eventually.Limit, Ct));
+        await Site.RocketMQ.SendAsync(letter.ToMessage(), Ct);
+        await Site.RocketMQ.WaitForMessagesAsync("%DLQ%billing", 2, cancellationToken: Ct);
+        await Site.RocketMQ.WaitUntilConsumedAsync("Orders", "parcels", cancellationToken: Ct);
+        Assert.Equal([1], await Site.ParcelsAsync());
+
+        await Site.StartAsync(static builder =>
+        {
+            builder.Services.AddRocketMQInbox<ShopDb>();
+            builder.AddRocketMQConsumer<Reviewer>("rocketmq", group: "review", topic: "%DLQ%billing");
+        });
+        await Site.RocketMQ.WaitUntilConsumedAsync("%DLQ%billing", "review", cancellationToken: Ct);
+        Assert.Equal(2, (await KeysAsync()).Count(static key => key.StartsWith("review order-1", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -163,5 +201,17 @@ public sealed class HandlerTests : SqliteSite
     {
         await using var db = Site.Open();
         return [.. (await db.Set<InboxRow>().ToListAsync(Ct)).Select(static row => $"{row.ConsumerGroup} {row.MessageKey}").Order()];
+    }
+
+    private sealed class Rejecter : IRocketMQMessageHandler
+    {
+        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken) =>
+            new(ConsumeResult.DeadLetter);
+    }
+
+    private sealed class Reviewer : IRocketMQMessageHandler
+    {
+        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken) =>
+            new(ConsumeResult.Success);
     }
 }

@@ -31,14 +31,13 @@ public sealed class Seller(IServiceScopeFactory scopes, IConfiguration configura
                 id ??= await db.Sales.Where(sale => sale.Id % Customers == customer).MaxAsync(static sale => (int?)sale.Id, token)
                     + Customers ?? customer;
                 if (id > last) return;
-                db.Add(new Sale(id.Value));
-                db.Publish(new Sold(id.Value), $"customer-{customer}");
-                if (Commits(id.Value)) await db.SaveChangesAsync(token);
-                else await db.Database.CreateExecutionStrategy().ExecuteAsync(() => SaveAndRollBackAsync(db, token));
+                if (Commits(id.Value)) await SaveAsync(db, id.Value, token);
+                else await db.Database.CreateExecutionStrategy().ExecuteAsync(() => SaveAndRollBackAsync(db, id.Value, token));
                 id += Customers;
             }
-            catch (Exception) when (!token.IsCancellationRequested)
+            catch (Exception e) when (!token.IsCancellationRequested)
             {
+                Console.WriteLine($"order {id} failed: {e.GetBaseException().Message}");
                 // The order may be committed: after a lost answer, the strategy's second insert meets the first.
                 id = null;
             }
@@ -47,9 +46,18 @@ public sealed class Seller(IServiceScopeFactory scopes, IConfiguration configura
         }
     }
 
-    private static async Task SaveAndRollBackAsync(ProofDb db, CancellationToken token)
+    private static async Task SaveAsync(ProofDb db, int id, CancellationToken token)
     {
-        await using var transaction = await db.Database.BeginTransactionAsync(token);
+        db.Add(new Sale(id));
+        db.Publish(new Sold(id), $"customer-{id % Customers}");
         await db.SaveChangesAsync(token);
+    }
+
+    private static async Task SaveAndRollBackAsync(ProofDb db, int id, CancellationToken token)
+    {
+        // The strategy may repeat this.
+        db.ChangeTracker.Clear();
+        await using var transaction = await db.Database.BeginTransactionAsync(token);
+        await SaveAsync(db, id, token);
     }
 }

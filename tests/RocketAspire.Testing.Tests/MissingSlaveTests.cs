@@ -84,6 +84,25 @@ public sealed class MissingSlaveTests
         Assert.Equal(Enumerable.Repeat("broker-b", 8), stored.Select(static message => message.Queue.BrokerName));
     }
 
+    [Fact]
+    public async Task Repeated_transactions_leave_few_hidden_messages()
+    {
+        await using var server = await StartAsync();
+        var options = Clients.Producer(server) with { TransactionChecker = static (_, _) => new(TransactionState.Commit) };
+        await using var producer = await RocketMQProducer.StartAsync(options, Ct);
+        foreach (var slave in server.Brokers.Where(static broker => !broker.IsMaster)) await slave.StopAsync();
+
+        List<bool> mayBeStored = [];
+        for (var i = 0; i < 5; i++)
+        {
+            var failure = await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendInTransactionAsync(
+                Clients.Message("orders", "lamp"), static (_, _) => new(TransactionState.Commit), Ct));
+            mayBeStored.Add(failure.MayBeStored);
+        }
+
+        Assert.Equal([true, true, true, false, false], mayBeStored);
+    }
+
     private static Task<RocketMQTestServer> StartAsync() =>
         Clients.ServerAsync(new() { Masters = 2, SlavesPerMaster = 1, BrokerSettings = TestPlans.WithLongSlaveTimeout });
 }

@@ -26,7 +26,8 @@ internal sealed class AcknowledgementGate(RocketMQProducerOptions options)
     /// <summary>A record that a broker flushes and replicates like a message, but puts into no queue and no index.</summary>
     /// <remarks>
     /// Brokers treat each record with the flag of a rolled back transaction in this way. The probe needs only the right to send to the
-    /// message's topic, and has the message's type, which a proxy checks. Source:
+    /// message's topic, and has the message's type, which a proxy checks. A compacted topic, and a Lite topic behind a proxy, refuse it,
+    /// so their copies have no bound. Source:
     /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/store/src/main/java/org/apache/rocketmq/store/DefaultMessageStore.java
     /// </remarks>
     public static OutgoingMessage Probe(OutgoingMessage message)
@@ -46,6 +47,15 @@ internal sealed class AcknowledgementGate(RocketMQProducerOptions options)
         };
     }
 
+    public static bool DemandsAcknowledgement(SendKind kind, RocketMQProducerOptions options) => kind switch
+    {
+        // The reply to a request proves its delivery.
+        SendKind.Oneway or SendKind.Request => false,
+        // A commit must not stand for a message that can be lost.
+        SendKind.Transaction => true,
+        _ => options.ThrowIfUnacknowledged,
+    };
+
     public bool IsClosed(string brokerName, OutgoingMessage message, SendKind kind) =>
         _doubts.TryGetValue(brokerName, out var doubts) && doubts >= DoubtsThatClose && Concerns(message, kind);
 
@@ -60,9 +70,6 @@ internal sealed class AcknowledgementGate(RocketMQProducerOptions options)
         if (_doubts.ContainsKey(brokerName) && Concerns(message, kind)) _doubts.TryRemove(brokerName, out _);
     }
 
-    /// <summary>Other sends need no acknowledgement, or leave no copy that a consumer can receive.</summary>
     private bool Concerns(OutgoingMessage message, SendKind kind) =>
-        options.ThrowIfUnacknowledged
-        && kind is SendKind.Normal or SendKind.Batch
-        && message.Messages is [{ WaitUntilStored: true }, ..];
+        DemandsAcknowledgement(kind, options) && message.Messages is [{ WaitUntilStored: true }, ..];
 }

@@ -269,14 +269,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         return stored.Without(options.Namespace);
     }
 
-    private bool DemandsAcknowledgement(SendState state) => state.Kind switch
-    {
-        // The reply proves the delivery.
-        SendKind.Request => false,
-        // A commit must not stand for a message that can be lost.
-        SendKind.Transaction => true,
-        _ => options.ThrowIfUnacknowledged,
-    };
+    private bool DemandsAcknowledgement(SendState state) => AcknowledgementGate.DemandsAcknowledgement(state.Kind, options);
 
     /// <summary>Whether the send can leave a silent node. Behind a proxy all brokers have one address, so it can't.</summary>
     private bool HasAlternative(RoutedQueues queues, MessageQueue queue, SendState state)

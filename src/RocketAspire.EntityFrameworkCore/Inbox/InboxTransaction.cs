@@ -36,7 +36,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
 
         SqliteFile.Demand(db);
         var usesIds = keyOf is null;
-        keyOf ??= static message => message.MessageId;
+        keyOf ??= DefaultKeyOf;
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
         var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
         if (!usesIds) all.ForEach(one => _sharedKeys.Check(one.Message, one.Row));
@@ -78,6 +78,10 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
             : throw new InvalidOperationException(
                 $"the inbox key of message {message.MessageId} is empty: let the function of UseInbox return a key for each message");
     }
+
+    /// <summary>A message can become a dead letter in several groups, and again after a resend, always with the same id.</summary>
+    private static string DefaultKeyOf(RocketMQReceivedMessage message) =>
+        message.IsDeadLetter ? $"{message.MessageId} {message.Queue} {message.QueueOffset}" : message.MessageId;
 
     private async Task<ConsumeResult> AttemptAsync(
         TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> all,

@@ -22,7 +22,7 @@ internal static class UnsavedContexts
     }
 
     /// <param name="inbox">The context that the inbox is about to save.</param>
-    /// <exception cref="InvalidOperationException">Another context has changes that no save has tried to store.</exception>
+    /// <exception cref="InvalidOperationException">Another context has untried changes, or an open transaction.</exception>
     public static void Refuse(RocketMQHandlerContext call, DbContext? inbox)
     {
         var scope = call.Services;
@@ -32,6 +32,8 @@ internal static class UnsavedContexts
             if (Find(scope, type) is not { } db || db == inbox) continue;
             if (db.Model.FindEntityType(typeof(InboxRow)) is null) types.TryRemove(type, out _);
             else if (TriedChanges.HasOthers(db)) throw Refusal(call, db.GetType().Name, hasInbox: inbox is not null);
+            // Around an inbox, a middleware may still commit.
+            else if (inbox is null && db.Database.CurrentTransaction is not null) throw OpenTransaction(call, db.GetType().Name);
         }
     }
 
@@ -39,6 +41,10 @@ internal static class UnsavedContexts
         $"in group {call.Group}, the handler of message {call.Messages[0].MessageId} has left unsaved changes in {context}, which would be "
         + "lost: call SaveChanges after the last change, or ChangeTracker.Clear() to give them up"
         + (hasInbox ? "" : $". An inbox saves a handler's changes: call AddRocketMQInbox<{context}>(), or UseInbox in its registration"));
+
+    private static InvalidOperationException OpenTransaction(RocketMQHandlerContext call, string context) => new(
+        $"in group {call.Group}, the handler of message {call.Messages[0].MessageId} has left a transaction of {context} open, whose work "
+        + $"would be lost: commit it or roll it back, or leave the transaction to AddRocketMQInbox<{context}>()");
 
     /// <summary>Takes only scoped contexts, because another thread may be using a singleton.</summary>
     private static ConcurrentDictionary<Type, bool> TypesOf(IServiceProvider scope) => new(

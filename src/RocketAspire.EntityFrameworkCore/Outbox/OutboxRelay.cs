@@ -178,7 +178,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         }
         finally
         {
-            await sender.RecordAsync(token).ConfigureAwait(false);
+            await sender.RecordAsync(early: _postponed.IsOffering ? postponed : [], token).ConfigureAwait(false);
         }
 
         _pauses.Passed(sender.Sent, sender.Failed);

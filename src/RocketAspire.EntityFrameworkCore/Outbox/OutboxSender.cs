@@ -38,12 +38,15 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
     public Task SendAsync(IEnumerable<PendingMessage> page, CancellationToken token) =>
         Task.WhenAll(page.GroupBy(static row => row.KeyHash).Select(key => SendKeyAsync([.. key], token)));
 
-    public async Task RecordAsync(CancellationToken token)
+    /// <param name="early">Postponed rows that were offered before they are due. They stay postponed through an outage.</param>
+    public async Task RecordAsync(IEnumerable<PendingMessage> early, CancellationToken token)
     {
         if (!_sent.IsEmpty) await target.Store.DeleteAsync(_sent, token).ConfigureAwait(false);
         if (!_postponed.IsEmpty) await target.Store.PostponeAsync([.. _postponed.Values], token).ConfigureAwait(false);
+        var earlyIds = early.Select(static row => row.Id).ToHashSet();
+        var failed = _failed.Where(one => one.IsRefused || !earlyIds.Contains(one.Row.Id));
         // The texts of an outage differ only in their details, and one statement for each row would be slow.
-        foreach (var same in _failed.GroupBy(static one => (one.Row.Topic, one.Row.Attempts, one.IsRefused ? one.Error : null)))
+        foreach (var same in failed.GroupBy(static one => (one.Row.Topic, one.Row.Attempts, one.IsRefused ? one.Error : null)))
         {
             var (first, rows, settings) = (same.First(), same.Select(static one => one.Row).ToList(), target.Settings);
             var delay = TimeSpan.FromMilliseconds(Math.Min(

@@ -13,10 +13,12 @@ internal sealed class PostponedRows(OutboxTarget target)
     private long _offeredAt;
     private TimeSpan _offerPause;
     private int _offerRows = 1;
-    private bool _isOffering;
 
     /// <summary>Whether brokers have taken all rows of the last page, so that the next one follows at once.</summary>
     public bool HasMore { get; private set; }
+
+    /// <summary>Whether the rows of the last page aren't due yet.</summary>
+    public bool IsOffering { get; private set; }
 
     private bool MayLook => HasMore || _lookedAt is not { } last || target.Time.GetElapsedTime(last) >= target.Settings.PollInterval;
 
@@ -33,18 +35,18 @@ internal sealed class PostponedRows(OutboxTarget target)
 
     public async Task<List<PendingMessage>> ReadAsync(CancellationToken token)
     {
-        _isOffering = false;
+        IsOffering = false;
         if (!MayLook) return [];
         (_lookedAt, HasMore) = (target.Time.GetTimestamp(), false);
         var due = await target.Store.ReadPostponedAsync(target.Dates.GetUtcNow(), IOutboxStore.PageRows, token).ConfigureAwait(false);
-        _isOffering = due.Count == 0 && MayOffer;
-        return _isOffering ? await target.Store.ReadPostponedAsync(DateTimeOffset.MaxValue, _offerRows, token).ConfigureAwait(false) : due;
+        IsOffering = due.Count == 0 && MayOffer;
+        return IsOffering ? await target.Store.ReadPostponedAsync(DateTimeOffset.MaxValue, _offerRows, token).ConfigureAwait(false) : due;
     }
 
     public void Passed(List<PendingMessage> page, IEnumerable<PendingMessage> sent)
     {
         HasMore = page.Count > 0 && !page.Except(sent).Any();
-        if (!_isOffering) return;
+        if (!IsOffering) return;
         _offeredAt = target.Time.GetTimestamp();
         _offerRows = HasMore ? Math.Min(_offerRows * 2, IOutboxStore.PageRows) : 1;
         var longerTicks = Math.Min(_offerPause.Ticks * 2, target.Settings.MaxRetryDelay.Ticks);

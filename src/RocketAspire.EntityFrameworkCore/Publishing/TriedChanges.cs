@@ -24,6 +24,10 @@ internal static class TriedChanges
             if (new TrackedChanges(db).AreAccepted()) Saves.Remove(db);
             else RememberLeft(db);
         }
+        else if (what == CoreEventId.SaveChangesCanceled && Saves.TryGetValue(db, out _))
+        {
+            RememberLeft(db);
+        }
     }
 
     /// <summary>Whether the context has a change that no save has tried to store.</summary>
