@@ -49,10 +49,6 @@ internal static partial class Log
         + "retries the message, because another instance may have one. If none has, add one with AddRocketMQConsumer")]
     public static partial void NoHandler(ILogger logger, string group, string message, string topic, string? tag);
 
-    [LoggerMessage(204, LogLevel.Warning,
-        "Consumer {Group} takes '{Tag}' for a single tag of {Topic}, and skips messages with other tags. Separate several tags with ||")]
-    public static partial void TagLooksLikeList(ILogger logger, string group, string tag, string topic);
-
     [LoggerMessage(205, LogLevel.Information, "Consumer {Group} skips the messages of {Topic} with the tag {Tag}, which has no handler")]
     public static partial void TagSkipped(ILogger logger, string group, string topic, string tag);
 

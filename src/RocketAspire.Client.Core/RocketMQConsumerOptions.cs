@@ -159,7 +159,8 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// The maximum distance, in messages, between a queue's oldest and newest unfinished message. Beyond it, the consumer stops pulling
-    /// from the queue. Orderly consumers and those with <see cref="Pop"/> ignore it. The default is 2,000.
+    /// from the queue. Orderly consumers, those with <see cref="Pop"/>, and broadcasting ones without an <see cref="OffsetFile"/> ignore
+    /// it. The default is 2,000.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int PrefetchSpan { get; init => field = AtLeast(1, value); } = 2000;

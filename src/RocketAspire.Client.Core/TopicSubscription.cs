@@ -26,10 +26,20 @@ public sealed record TopicSubscription
     public string ExpressionType { get; }
 
     /// <summary>Creates a subscription to the messages that have one of these tags. Without tags, it selects all messages.</summary>
-    /// <exception cref="ArgumentException">The topic's name is invalid, or a tag is empty.</exception>
+    /// <exception cref="ArgumentException">The topic's name is invalid, or a tag is empty or has a comma or a single |.</exception>
     public static TopicSubscription Tags(string topic, params ReadOnlySpan<string> tags)
     {
-        foreach (var tag in tags) ArgumentException.ThrowIfNullOrWhiteSpace(tag, nameof(tags));
+        foreach (var tag in tags)
+        {
+            ArgumentException.ThrowIfNullOrWhiteSpace(tag, nameof(tags));
+            var looksLikeList = tag.Replace("||", "", StringComparison.Ordinal).AsSpan().ContainsAny(',', '|');
+            if (!looksLikeList) continue;
+            throw new ArgumentException(
+                $"brokers would take '{tag}' for a single tag of {topic}, and skip all other messages: separate tags with ||. For a tag "
+                + "with such a character, subscribe to *",
+                nameof(tags));
+        }
+
         return new(topic, tags.IsEmpty ? "*" : string.Join(" || ", tags.ToArray()), "TAG");
     }
 

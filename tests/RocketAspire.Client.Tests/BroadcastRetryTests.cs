@@ -44,6 +44,40 @@ public sealed class BroadcastRetryTests
         Assert.True(logs.Contains("no retry follows"));
     }
 
+    [Fact]
+    public async Task A_message_that_keeps_failing_holds_up_no_later_one()
+    {
+        const int Later = 5000;
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var options = await BroadcastAsync(cluster, messages: 1 + Later);
+        var received = new Received();
+
+        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
+            new(message.QueueOffset == 0 ? ConsumeResult.RetryLater : received.Add(message)), Ct);
+
+        await received.HasAsync(Later);
+        Assert.Equal(0, Assert.Single(consumer.Queues).Progress);
+    }
+
+    [Fact]
+    public async Task A_member_of_an_ordered_group_drops_a_message_after_the_limit_of_the_group()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var options = await BroadcastAsync(cluster, messages: 2);
+        await cluster.Admin.Groups.CreateOrUpdateAsync(
+            new() { GroupName = options.Group, ConsumeMessageOrderly = true, RetryMaxTimes = 2 }, cancellationToken: Ct);
+        var received = new Received();
+
+        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
+        {
+            var success = received.Add(message);
+            return new(message.QueueOffset == 0 ? ConsumeResult.RetryAfter(TimeSpan.Zero) : success);
+        }, Ct);
+
+        await received.HasAsync(4);
+        Assert.Equal([0, 0, 0, 1], received.Messages.Select(static one => one.QueueOffset));
+    }
+
     private static async Task<RocketMQConsumerOptions> BroadcastAsync(EmbeddedCluster cluster, int messages)
     {
         var topic = await cluster.TopicAsync(queues: 1);

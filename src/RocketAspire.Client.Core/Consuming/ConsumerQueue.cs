@@ -9,6 +9,8 @@ namespace RocketAspire.Client.Consuming;
 /// <param name="buffered">Counts the messages of all queues; null: the sum has no limit.</param>
 internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, BufferedBytes? buffered = null) : IDeliveryQueue
 {
+    private const int MostSparePlaces = 4096;
+
     private readonly Lock _gate = new();
 
     // Guarded by _gate. _unfinished also has the places of finished messages behind the first unfinished one; _pending contains the
@@ -235,6 +237,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
             }
 
             while (_unfinished.TryPeek(out var first) && first.Message is null) _unfinished.Dequeue();
+            if (_unfinished.Count > (2 * _count) + MostSparePlaces) ForgetFinished();
             // Inside the lock, so that of two concurrent calls the later progress is kept.
             offsets?.Note(Queue, _unfinished.TryPeek(out var unfinished) ? unfinished.Offset : _next);
             if (_room is not null && HasRoom()) WakeFetcher();
@@ -275,6 +278,14 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
             if (_running == 0) return Task.CompletedTask;
             _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             return _idle.Task;
+        }
+    }
+
+    private void ForgetFinished()
+    {
+        for (var left = _unfinished.Count; left > 0; left--)
+        {
+            if (_unfinished.Dequeue() is { Message: not null } place) _unfinished.Enqueue(place);
         }
     }
 

@@ -66,7 +66,8 @@ internal sealed record ConsumerSessionSettings
                 options.PrefetchCount,
                 options.PrefetchBytes,
                 options.TotalPrefetchBytes,
-                options.PrefetchSpan,
+                // The span limits what a restart repeats. Without offsets it would only let one failing message stop its queue.
+                clustering || options.OffsetFile is not null ? options.PrefetchSpan : int.MaxValue,
                 options.PollTimeout,
                 NotesProgress: true,
                 CommitsByPull: clustering,

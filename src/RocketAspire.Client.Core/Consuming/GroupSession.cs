@@ -215,8 +215,6 @@ internal abstract class GroupSession
         Task.WhenAll(subscriptions.Select(async subscription =>
         {
             var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
-            foreach (var tag in subscription.Tags.Where(static tag => tag.AsSpan().ContainsAny(',', '|')))
-                Log.TagLooksLikeList(_logger, Settings.Group, tag, subscription.Topic);
             Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
             await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
             await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);

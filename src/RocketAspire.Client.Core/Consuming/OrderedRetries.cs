@@ -15,11 +15,14 @@ internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOpti
     public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) =>
         result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? GrowingPause.After(retries));
 
+    /// <summary>Null: there is no limit, or the broker doesn't tell it.</summary>
+    public ValueTask<int?> LimitAsync(MessageQueue queue) => order.IsDeclared ? _limit.KnownAsync(queue) : new(options.MaxReconsumeTimes);
+
     /// <param name="retries">How often the message had come again before this failure.</param>
     /// <param name="failingSince">The message's first failure, as a timestamp of the monotonic clock.</param>
     public async ValueTask<bool> AreUsedUpAsync(MessageQueue queue, int retries, long failingSince, ConsumeResult result)
     {
-        var limit = order.IsDeclared ? await _limit.KnownAsync(queue).ConfigureAwait(false) : options.MaxReconsumeTimes;
+        var limit = await LimitAsync(queue).ConfigureAwait(false);
         if (limit is null || retries < limit) return false;
         var choosesPause = (options.SuspendTime ?? result.SuspendFor ?? result.RetryDelay) is not null;
         if (choosesPause || limit == 0) return true;

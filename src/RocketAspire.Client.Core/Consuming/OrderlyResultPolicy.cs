@@ -66,7 +66,7 @@ internal sealed class OrderlyResultPolicy(
         var isDeadLetter = result.Action == ConsumeAction.DeadLetter;
         if (options.MessageModel == MessageModel.Broadcasting)
         {
-            var isDropped = isDeadLetter || message.ReconsumeTimes >= options.MaxReconsumeTimes;
+            var isDropped = isDeadLetter || message.ReconsumeTimes >= await _retries.LimitAsync(queue.Queue).ConfigureAwait(false);
             if (isDropped) Log.BroadcastLost(logger, message.MessageId, queue.Queue);
             return isDropped;
         }

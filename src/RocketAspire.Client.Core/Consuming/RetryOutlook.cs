@@ -18,8 +18,8 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
     public async Task<string> OfAsync(RocketMQReceivedMessage message, GroupOrder? order)
     {
         var retries = message.ReconsumeTimes;
-        if (order is { IsOrdered: true })
-            return InOrder(retries, order.IsDeclared ? await LimitAsync(message.Queue).ConfigureAwait(false) : options.MaxReconsumeTimes);
+        if (order is { IsDeclared: true }) return InOrder(retries, await LimitAsync(message.Queue).ConfigureAwait(false), "");
+        if (order is { IsOrdered: true }) return InOrder(retries, options.MaxReconsumeTimes, " without a limit");
 
         var limit = IsBroadcast ? BroadcastResultPolicy.LimitOf(options) : await LimitAsync(message.Queue).ConfigureAwait(false);
         if (retries >= limit) return UsedUp(limit);
@@ -33,13 +33,13 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
     private string UsedUp(int? limit) =>
         $"its {limit} retries are used up, so {(IsBroadcast ? "this member drops it" : "it becomes a dead letter")}";
 
-    private string InOrder(int retries, int? limit)
+    private string InOrder(int retries, int? limit, string ifNoLimit)
     {
         var countsRetries = options.SuspendTime is not null || limit == 0 || IsBroadcast;
         if (countsRetries && retries >= limit) return UsedUp(limit);
         var seconds = OrderedRetries.PauseAfter(retries, ConsumeResult.Suspend, options).TotalSeconds;
         var next = $"follows in {seconds.ToString("0.###", CultureInfo.InvariantCulture)} s, and its queue waits";
-        if (limit is null) return $"retry {retries + 1} without a limit {next}";
+        if (limit is null) return $"retry {retries + 1}{ifNoLimit} {next}";
         if (countsRetries) return $"retry {retries + 1} of {limit} {next}";
         return $"retry {retries + 1} {next}, until it has failed for as long as {limit} retries take in a plain group";
     }

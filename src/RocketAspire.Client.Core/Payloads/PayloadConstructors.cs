@@ -42,8 +42,7 @@ internal static class PayloadConstructors
         var restored = info.Properties.Where(static member => member.Set is not null)
             .Select(member => PayloadMembers.Behind(member, info))
             .Select(static member => member is PropertyInfo property ? StoredValues.FieldOf(property) : member);
-        var fields = PayloadMembers.WithBases(info.Type).SelectMany(static part => part.GetFields(PayloadMembers.Declared));
-        return fields.Except(restored).Any() ? null : () => RuntimeHelpers.GetUninitializedObject(info.Type);
+        return PayloadMembers.FieldsOf(info.Type).Except(restored).Any() ? null : () => RuntimeHelpers.GetUninitializedObject(info.Type);
     }
 
     private static bool IsUndescribed(JsonTypeInfo info) => info.Type.GetConstructors(PayloadMembers.Declared) is [];

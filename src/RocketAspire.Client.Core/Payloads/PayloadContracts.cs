@@ -13,8 +13,10 @@ internal sealed class PayloadContracts(IJsonTypeInfoResolver source, bool mayRef
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
         if (Describe(type, options) is not { } info) return null;
+        HiddenValues.RefuseMembersOfCollection(info);
         if (!PayloadMembers.HasMembers(info)) return info;
         RefuseWriteOnly(info);
+        HiddenValues.RefuseOpaque(info);
         foreach (var member in info.Properties.ToList())
         {
             var behind = PayloadMembers.Behind(member, info);
@@ -31,6 +33,7 @@ internal sealed class PayloadContracts(IJsonTypeInfoResolver source, bool mayRef
             member.IsRequired = true;
         }
 
+        if (mayReflect) HiddenValues.Compare(info);
         DerivedValues.Watch(info, mayReflect);
         return info;
     }

@@ -31,6 +31,8 @@ internal static class PayloadMembers
         for (var part = type; part is not null; part = part.BaseType) yield return part;
     }
 
+    public static IEnumerable<FieldInfo> FieldsOf(Type type) => WithBases(type).SelectMany(static part => part.GetFields(Declared));
+
     /// <summary>A generated proxy, such as EF Core's, adds only its machinery to its base class.</summary>
     public static Type WithoutProxy(Type type) => WithBases(type).First(static part => !part.Assembly.IsDynamic);
 

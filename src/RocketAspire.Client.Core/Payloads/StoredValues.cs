@@ -49,23 +49,36 @@ internal static class StoredValues
             || (IsCollection(field.FieldType) && IsCollection(property.PropertyType));
     }
 
-    private static bool IsAutomatic(PropertyInfo property) => property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+    public static bool IsAutomatic(PropertyInfo property) => property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
 
-    private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
+    public static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
 
-    /// <summary>Recognizes <c>Items => _lines</c> and <c>Items => _lines.AsReadOnly()</c>.</summary>
-    private static FieldInfo? ReturnedField(PropertyInfo property)
+    /// <summary>The fields of its own type that a getter reads. It finds none in a generic type or a native program.</summary>
+    public static IEnumerable<FieldInfo> FieldsReadBy(PropertyInfo property)
+    {
+        // ECMA-335, partition III: ldfld TOKEN, or ldflda TOKEN.
+        var code = CodeOf(property) ?? [];
+        var tokens = Enumerable.Range(0, Math.Max(0, code.Length - sizeof(int)))
+            .Where(at => code[at] is 0x7B or 0x7C).Select(at => BitConverter.ToInt32(code, at + 1)).ToList();
+        return tokens.Count == 0 ? []
+            : property.DeclaringType!.GetFields(PayloadMembers.Declared).Where(field => tokens.Contains(field.MetadataToken));
+    }
+
+    /// <summary>Recognizes <c>Items => _lines</c>, also with <c>AsReadOnly()</c>, <c>ToList()</c> or <c>ToArray()</c>.</summary>
+    public static FieldInfo? ReturnedField(PropertyInfo property)
     {
         // ECMA-335, partition III: ldarg.0, ldfld TOKEN, an optional call or callvirt TOKEN, ret.
-        if (!RuntimeFeature.IsDynamicCodeSupported) return null;
-        var code = property.GetMethod?.GetMethodBody()?.GetILAsByteArray();
+        var code = CodeOf(property);
         if (code is not [0x02, 0x7B, _, _, _, _, .. var call, 0x2A]) return null;
         var (module, arguments) = (property.Module, property.DeclaringType!.GenericTypeArguments);
         var isView = call is [0x28 or 0x6F, _, _, _, _]
-            && module.ResolveMethod(BitConverter.ToInt32(call, 1), arguments, null)?.Name == nameof(List<>.AsReadOnly);
+            && module.ResolveMethod(BitConverter.ToInt32(call, 1), arguments, null)?.Name is "AsReadOnly" or "ToList" or "ToArray";
         var field = call is [] || isView ? module.ResolveField(BitConverter.ToInt32(code, 2), arguments, null) : null;
         return field is not null && (field.FieldType == property.PropertyType || IsCollection(field.FieldType)) ? field : null;
     }
+
+    private static byte[]? CodeOf(PropertyInfo property) =>
+        RuntimeFeature.IsDynamicCodeSupported ? property.GetMethod?.GetMethodBody()?.GetILAsByteArray() : null;
 
     /// <summary>In <c>Price => _price / 100</c> the names match too, but the field must not get the property's value.</summary>
     private static void SetUnlessComputed(PropertyInfo property, FieldInfo field, object owner, object? value)

@@ -40,7 +40,7 @@ internal static class UnsavedContexts
     private static InvalidOperationException Refusal(RocketMQHandlerContext call, string context, bool hasInbox) => new(
         $"in group {call.Group}, the handler of message {call.Messages[0].MessageId} has left unsaved changes in {context}, which would be "
         + "lost: call SaveChanges after the last change, or ChangeTracker.Clear() to give them up"
-        + (hasInbox ? "" : $". An inbox saves a handler's changes: call AddRocketMQInbox<{context}>(), or UseInbox in its registration"));
+        + (hasInbox ? "" : $". AddRocketMQInbox<{context}>() saves for each handler that neither broadcasts nor declines it"));
 
     private static InvalidOperationException OpenTransaction(RocketMQHandlerContext call, string context) => new(
         $"in group {call.Group}, the handler of message {call.Messages[0].MessageId} has left a transaction of {context} open, whose work "

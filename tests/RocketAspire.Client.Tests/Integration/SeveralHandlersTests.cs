@@ -203,13 +203,15 @@ public sealed class SeveralHandlersTests
         Assert.Equal((3, 3), (shop.Begun.Count, shop.Done.Count));
     }
 
-    [Fact]
-    public async Task Tags_with_a_wrong_separator_get_a_warning()
+    [Theory]
+    [InlineData("a,b")]
+    [InlineData("a | b")]
+    public async Task Tags_with_a_wrong_separator_are_refused(string tags)
     {
         await using var shop = await Shop.OpenAsync();
-        var app = await shop.StartAsync(static b => b.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "g", "Orders", "a,b"));
-        await RunningAsync(app, 1);
-        Assert.Contains(app.Logs.Warnings, static line => line.Contains("takes 'a,b' for a single tag"));
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(async () =>
+            await shop.StartAsync(b => b.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "g", "Orders", tags)));
+        Assert.Contains($"take '{tags}' for a single tag of Orders", refusal.Message);
     }
 
     private static async Task<IReadOnlyList<RocketMQConsumer>> RunningAsync(TestApplication app, int count)

@@ -90,6 +90,8 @@ internal static class SlowPopScenarios
         {
             var topic = await scenario.TopicAsync();
             var options = await PoppingAsync(scenario, topic) with { Orderly = orderly, MaxReconsumeTimes = 1, StopGrace = TimeSpan.Zero };
+            // With a pause of its own, an ordered member counts the retries.
+            if (orderly) options = options with { SuspendTime = TimeSpan.FromSeconds(1) };
             await scenario.SendAsync(topic, "0");
             for (var stop = 0; stop < 2; stop++)
             {

@@ -103,6 +103,7 @@ internal static class SendScenarios
         {
             MaxInFlight = 8,
             MaxInFlightBytes = 12,
+            ThrowIfUnacknowledged = false,
             SendPipeline = Counting(() => Interlocked.Increment(ref sends)),
             BrokerPipeline = _ => Counting(() => Interlocked.Increment(ref attempts)),
             Interceptors = [new Stamp()],

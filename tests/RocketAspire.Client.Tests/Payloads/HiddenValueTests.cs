@@ -1,0 +1,124 @@
+using System.Numerics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace RocketAspire.Client.Tests.Payloads;
+
+/// <summary>Data that a type keeps in private fields or beside its elements arrives, or its loss is an error.</summary>
+public sealed class HiddenValueTests
+{
+    private static readonly JsonPayloadSerializer Json = JsonPayloadSerializer.Default;
+
+    [Fact]
+    public void A_value_whose_field_nothing_restores_is_an_error()
+    {
+        Assert.Contains("can't set Money.Amount", Assert.Throws<JsonException>(() => RoundTrip(Tuple.Create(new Money(99)))).Message);
+        Assert.Contains("can't set Article.Price", Assert.Throws<JsonException>(() => RoundTrip(Article.Of(99))).Message);
+        Assert.Contains("can't set Ranking.Best", Assert.Throws<JsonException>(() => RoundTrip(new Ranking().With(7))).Message);
+    }
+
+    [Fact]
+    public void Such_a_value_arrives_through_a_marked_constructor() => Assert.Equal(99, RoundTrip(new MarkedMoney(99)).Amount);
+
+    [Fact]
+    public void A_copy_of_a_private_list_arrives() => Assert.Equal(["lamp"], RoundTrip(new Cart().With("lamp")).Items);
+
+    [Fact]
+    public void A_cache_and_a_value_that_changes_by_itself_are_no_loss()
+    {
+        var invoice = RoundTrip(new Invoice { Lines = [3, 4] });
+        Assert.Equal(7, invoice.Total);
+    }
+
+    [Fact]
+    public void A_type_that_JSON_would_change_is_refused()
+    {
+        Assert.Contains("would lose Total", Refusal(static () => Json.Serialize(new Page { Total = 99 })));
+        Assert.Contains("BigInteger", Refusal(static () => Json.Serialize(Tuple.Create(new BigInteger(99)))));
+        Assert.Contains("value of a Celsius", Refusal(static () => Json.Serialize(Tuple.Create(new Celsius(21.5)))));
+        Assert.Contains("would reverse a Stack<Int32>", Refusal(Json.Check<Tuple<Stack<int>>>));
+    }
+
+    private static T RoundTrip<T>(T payload)
+    {
+        Json.Check<T>();
+        return Json.Deserialize<T>(Json.Serialize(payload));
+    }
+
+    private static string Refusal(Action action) => Assert.Throws<InvalidOperationException>(action).Message;
+
+    private readonly struct Money(decimal amount)
+    {
+        private readonly long _cents = (long)(amount * 100);
+
+        public decimal Amount => _cents / 100m;
+    }
+
+    [method: JsonConstructor]
+    private readonly struct MarkedMoney(decimal amount)
+    {
+        private readonly long _cents = (long)(amount * 100);
+
+        public decimal Amount => _cents / 100m;
+    }
+
+    private readonly struct Celsius(double degrees)
+    {
+        public double InKelvin() => degrees + 273.15;
+    }
+
+    private sealed class Article
+    {
+        private decimal _price;
+
+        private Article()
+        {
+        }
+
+        public decimal Price => _price / 100;
+
+        public static Article Of(decimal price) => new() { _price = price * 100 };
+    }
+
+    private sealed class Ranking
+    {
+        private readonly List<int> _scores = [];
+
+        public IEnumerable<int> Best => _scores.OrderDescending().Take(3);
+
+        public Ranking With(int score)
+        {
+            _scores.Add(score);
+            return this;
+        }
+    }
+
+    private sealed class Cart
+    {
+        private readonly List<string> _lines = [];
+
+        public IReadOnlyList<string> Items => _lines.ToArray();
+
+        public Cart With(string line)
+        {
+            _lines.Add(line);
+            return this;
+        }
+    }
+
+    private sealed class Invoice
+    {
+        private int? _sum;
+
+        public List<int> Lines { get; init; } = [];
+
+        public int Total => _sum ??= Lines.Sum();
+
+        public string Receipt => $"{Lines.Count} {Guid.NewGuid()}";
+    }
+
+    private sealed class Page : List<int>
+    {
+        public int Total { get; init; }
+    }
+}
