@@ -16,13 +16,7 @@ public sealed class QueueChoiceTests
     [Fact]
     public void The_share_of_a_broker_that_is_passed_over_falls_to_all_other_queues_alike()
     {
-        var queues = RoutedQueues.Of("T", new TopicRouteData
-        {
-            QueueDatas = [.. "abc".Select(
-                static name => new QueueData { BrokerName = $"{name}", ReadQueueNums = 4, WriteQueueNums = 4, Perm = PermName.ReadWrite })],
-            BrokerDatas = [.. "abc".Select(
-                static name => new BrokerData { BrokerName = $"{name}", BrokerAddrs = new() { [0] = $"{name}:1" } })],
-        });
+        var queues = QueuesAt("abc");
         var faults = new LatencyFaults(TimeProvider.System, enabled: true);
         faults.Failed("b");
 
@@ -33,6 +27,23 @@ public sealed class QueueChoiceTests
         Assert.DoesNotContain(picked.Keys, static queue => queue.BrokerName == "b");
         // 3,000 each; chance moves them by far less than 300.
         Assert.All(picked.Values, static count => Assert.InRange(count, 2700, 3300));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_timeout_a_send_moves_to_a_broker_that_was_only_slow(bool answersHeartbeats)
+    {
+        var queues = QueuesAt("ab");
+        var faults = new LatencyFaults(TimeProvider.System, enabled: true);
+        faults.Succeeded("b", TimeSpan.FromSeconds(1));
+        faults.Failed("a");
+        faults.HeartbeatCompleted("a", answersHeartbeats);
+        SendAttempt[] tried = [new("a", "a:1", null, "no answer") { MayBeStored = true }];
+
+        var picked = Enumerable.Range(0, 100).Select(_ => QueueChoice.InTurn.Pick(queues, tried, faults)!.BrokerName);
+
+        Assert.Equal(["b"], picked.Distinct());
     }
 
     [Theory]
@@ -81,4 +92,12 @@ public sealed class QueueChoiceTests
 
         await Assert.ThrowsAsync<RocketMQRequestTimeoutException>(() => asking.WaitAsync(Eventually.Limit, Ct));
     }
+
+    private static RoutedQueues QueuesAt(string brokers) => RoutedQueues.Of("T", new TopicRouteData
+    {
+        QueueDatas = [.. brokers.Select(
+            static name => new QueueData { BrokerName = $"{name}", ReadQueueNums = 4, WriteQueueNums = 4, Perm = PermName.ReadWrite })],
+        BrokerDatas = [.. brokers.Select(
+            static name => new BrokerData { BrokerName = $"{name}", BrokerAddrs = new() { [0] = $"{name}:1" } })],
+    });
 }

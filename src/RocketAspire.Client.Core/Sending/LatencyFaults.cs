@@ -27,6 +27,9 @@ internal sealed class LatencyFaults(TimeProvider time, bool enabled)
 
     public bool IsAvailable(string brokerName) => !_faults.TryGetValue(brokerName, out var fault) || time.GetTimestamp() >= fault.Until;
 
+    /// <summary>The broker's last fault was a late acknowledgement, so it is a better choice than one that has failed.</summary>
+    public bool IsOnlySlow(string brokerName) => _faults.TryGetValue(brokerName, out var fault) && !fault.Failed;
+
     public void Succeeded(string brokerName, TimeSpan latency)
     {
         if (!enabled) return;

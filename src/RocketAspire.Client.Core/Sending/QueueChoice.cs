@@ -40,7 +40,7 @@ internal abstract class QueueChoice
 
     private sealed class TurnChoice : QueueChoice
     {
-        private const int Best = 3;
+        private const int Best = 4;
         private const int Worst = -1;
 
         public override bool IsFree => true;
@@ -67,9 +67,11 @@ internal abstract class QueueChoice
             int Rank(MessageQueue queue) => (Contains(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
             {
                 (false, true) => Best,
+                (false, _) when faults.IsOnlySlow(queue.BrokerName) => 3,
                 (true, _) when SendAttempt.AnyUnacknowledged(tried, queue.BrokerName) => Worst,
                 // The broker failed in this send and has answered since.
-                (true, true) => 1,
+                (true, true) => 2,
+                (false, _) => 1,
                 _ => 0,
             };
         }
