@@ -90,8 +90,13 @@ internal sealed class ClusterLife : IAsyncDisposable
     /// <summary>The old groups can go only after the stopped group has taken its backlog from them.</summary>
     public Task DrainAsync() => _checks.RunAsync("drain", StepKind.Planned, async () =>
     {
-        foreach (var (code, report) in await Task.WhenAll(OldGroups.Select(group => _site.ToolAsync(Drain(group)))))
+        // In turn, because only the drain of a topic's last group copies it to the new one.
+        foreach (var group in OldGroups)
+        {
+            var (code, report) = await _site.ToolAsync(Drain(group));
             Assert.True(code == 1 && report.Contains(Catalogue.StoppedGroup, StringComparison.Ordinal), report);
+        }
+
         await StartGroupAsync(Catalogue.StoppedGroup);
         await Task.WhenAll(OldGroups.Select(group => ToolAsync([.. Drain(group), "--wait", "10m"])));
         _checks.Note((await _checks.CatchUpAsync()).Problems);
