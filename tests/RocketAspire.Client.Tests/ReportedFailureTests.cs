@@ -36,7 +36,8 @@ public sealed class ReportedFailureTests
         Assert.True(failure.IsTransient);
         broker.Script = null;
         if (isDown) await broker.StartAgainAsync();
-        await puller.CommitAsync(Ct);
+        // A commit can share a connection attempt that began while the broker was down.
+        await Eventually.TrueAsync("a commit", async () => await Record.ExceptionAsync(() => puller.CommitAsync(Ct).AsTask()) is null);
         Assert.Equal(1, broker.Content.Progress("g", 0));
     }
 
