@@ -146,6 +146,19 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_broadcast_has_the_default_limit_when_the_broker_hides_that_of_the_group()
+    {
+        await DeclareAsync();
+        await SendAsync("bad", "b");
+        var options = await RelayedAsync(static number => number == 1 ? null : ResponseCode.NoPermission);
+
+        await using var consumer = await StartAsync(
+            options with { MessageModel = MessageModel.Broadcasting, ConsumeFromWhere = ConsumeFromWhere.FirstOffset });
+
+        await CalledAsync([.. Enumerable.Repeat("bad", 17), "b"]);
+    }
+
+    [Fact]
     [Trait("Run", "Long")]
     public async Task A_service_that_always_answers_the_question_with_an_error_still_delivers()
     {

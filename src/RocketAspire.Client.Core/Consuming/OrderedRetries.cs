@@ -16,7 +16,7 @@ internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOpti
         result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? GrowingPause.After(retries));
 
     /// <summary>Null: there is no limit, or the broker doesn't tell it.</summary>
-    public ValueTask<int?> LimitAsync(MessageQueue queue) => order.IsDeclared ? _limit.KnownAsync(queue) : new(options.MaxReconsumeTimes);
+    public ValueTask<int?> LimitAsync(MessageQueue queue) => _limit.InOrderAsync(queue, order, options.MessageModel);
 
     /// <param name="retries">How often the message had come again before this failure.</param>
     /// <param name="failingSince">The message's first failure, as a timestamp of the monotonic clock.</param>

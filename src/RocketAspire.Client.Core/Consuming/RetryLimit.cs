@@ -25,6 +25,16 @@ internal sealed class RetryLimit(RocketMQClient client, string group, int? confi
         return ReferenceEquals(settings, GroupSettings.Hidden) ? null : settings?.RetryMaxTimes;
     }
 
+    /// <summary>
+    /// The limit of a member that consumes in order. Null: it has none, or doesn't know it. For a broadcast, the default replaces a
+    /// limit that the broker hides.
+    /// </summary>
+    public ValueTask<int?> InOrderAsync(MessageQueue queue, GroupOrder order, MessageModel model)
+    {
+        if (!order.IsDeclared) return new(configured);
+        return model == MessageModel.Broadcasting ? OfAsync(queue) : KnownAsync(queue);
+    }
+
     /// <summary>The broker doesn't tell this client the group's limit, so <see cref="OfAsync"/> returns the default.</summary>
     public async ValueTask<bool> IsHiddenAsync(MessageQueue queue) =>
         configured is null && ReferenceEquals(await _groups.OfAsync(queue).ConfigureAwait(false), GroupSettings.Hidden);

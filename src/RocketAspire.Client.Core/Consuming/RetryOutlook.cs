@@ -18,10 +18,11 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
     public async Task<string> OfAsync(RocketMQReceivedMessage message, GroupOrder? order)
     {
         var retries = message.ReconsumeTimes;
-        if (order is { IsDeclared: true }) return InOrder(retries, await LimitAsync(message.Queue).ConfigureAwait(false), "");
-        if (order is { IsOrdered: true }) return InOrder(retries, options.MaxReconsumeTimes, " without a limit");
+        if (order is { IsOrdered: true }) return await InOrderAsync(retries, message.Queue, order).ConfigureAwait(false);
 
-        var limit = IsBroadcast ? BroadcastResultPolicy.LimitOf(options) : await LimitAsync(message.Queue).ConfigureAwait(false);
+        var limit = IsBroadcast
+            ? BroadcastResultPolicy.LimitOf(options)
+            : await SoonAsync(_limit.KnownAsync(message.Queue)).ConfigureAwait(false);
         if (retries >= limit) return UsedUp(limit);
         if (IsBroadcast) return $"retry {retries + 1} of {limit} follows in {(int)GrowingPause.After(retries).TotalSeconds} s";
 
@@ -33,20 +34,22 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
     private string UsedUp(int? limit) =>
         $"its {limit} retries are used up, so {(IsBroadcast ? "this member drops it" : "it becomes a dead letter")}";
 
-    private string InOrder(int retries, int? limit, string ifNoLimit)
+    private async Task<string> InOrderAsync(int retries, MessageQueue queue, GroupOrder order)
     {
+        var limit = await SoonAsync(_limit.InOrderAsync(queue, order, options.MessageModel)).ConfigureAwait(false);
         var countsRetries = options.SuspendTime is not null || limit == 0 || IsBroadcast;
         if (countsRetries && retries >= limit) return UsedUp(limit);
         var seconds = OrderedRetries.PauseAfter(retries, ConsumeResult.Suspend, options).TotalSeconds;
         var next = $"follows in {seconds.ToString("0.###", CultureInfo.InvariantCulture)} s, and its queue waits";
-        if (limit is null) return $"retry {retries + 1}{ifNoLimit} {next}";
+        if (limit is null && order.IsDeclared) return $"retry {retries + 1} {next}";
+        if (limit is null) return $"retry {retries + 1} without a limit {next}";
         if (countsRetries) return $"retry {retries + 1} of {limit} {next}";
         return $"retry {retries + 1} {next}, until it has failed for as long as {limit} retries take in a plain group";
     }
 
-    private async Task<int?> LimitAsync(MessageQueue queue)
+    private static async Task<int?> SoonAsync(ValueTask<int?> limit)
     {
-        var asking = _limit.KnownAsync(queue).AsTask();
+        var asking = limit.AsTask();
         await ((Task)asking).WaitAsync(LongestWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : null;
     }

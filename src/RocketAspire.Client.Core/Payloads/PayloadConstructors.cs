@@ -39,9 +39,7 @@ internal static class PayloadConstructors
         if (info.Type.IsAbstract) return null;
         if (info.Type.GetConstructor(PayloadMembers.Declared, Type.EmptyTypes) is { } hidden)
             return () => hidden.Invoke(BindingFlags.DoNotWrapExceptions, null, [], null);
-        var restored = info.Properties.Where(static member => member.Set is not null)
-            .Select(member => PayloadMembers.Behind(member, info))
-            .Select(static member => member is PropertyInfo property ? StoredValues.FieldOf(property) : member);
+        var restored = StoredValues.FieldsOf(info.Properties.Where(static member => member.Set is not null), info);
         return PayloadMembers.FieldsOf(info.Type).Except(restored).Any() ? null : () => RuntimeHelpers.GetUninitializedObject(info.Type);
     }
 

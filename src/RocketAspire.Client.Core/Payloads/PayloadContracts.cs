@@ -13,7 +13,7 @@ internal sealed class PayloadContracts(IJsonTypeInfoResolver source, bool mayRef
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
         if (Describe(type, options) is not { } info) return null;
-        HiddenValues.RefuseMembersOfCollection(info);
+        HiddenValues.RefuseChangedCollection(info);
         if (!PayloadMembers.HasMembers(info)) return info;
         RefuseWriteOnly(info);
         HiddenValues.RefuseOpaque(info);
@@ -33,7 +33,7 @@ internal sealed class PayloadContracts(IJsonTypeInfoResolver source, bool mayRef
             member.IsRequired = true;
         }
 
-        if (mayReflect) HiddenValues.Compare(info);
+        if (mayReflect) ComputedValues.Watch(info);
         DerivedValues.Watch(info, mayReflect);
         return info;
     }

@@ -39,6 +39,8 @@ internal static class PayloadMembers
     public static bool IsIgnored(MemberInfo member) => member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
         is not (null or JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull);
 
+    public static bool IsOfPlatform(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
+
     public static string NameOf(Type type) => type.GenericTypeArguments is { Length: > 0 } arguments
         ? $"{type.Name.Split('`')[0]}<{string.Join(", ", arguments.Select(NameOf))}>"
         : type.Name;

@@ -30,7 +30,6 @@ internal static class ReadableTypes
         var name = PayloadMembers.NameOf(info.Type);
         if (info.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary && !CanCreateCollection(info))
             return $"reading can't create a {name}: declare the member as a list, an array or a dictionary, or mark it with [JsonIgnore]";
-        if (info.Kind is JsonTypeInfoKind.Enumerable && IsStack(info.Type)) return $"reading would reverse a {name}: use a list";
         if (!PayloadMembers.HasMembers(info)) return null;
         if (info.PolymorphismOptions?.DerivedTypes.FirstOrDefault(one => IsUnnamed(one, info)).DerivedType is { } unnamed)
             return $"reading can't tell a {PayloadMembers.NameOf(unnamed)} from a {name}: give its [JsonDerivedType] a type discriminator";
@@ -46,10 +45,6 @@ internal static class ReadableTypes
             : $"reading can't create a {name}: give it a public constructor without parameters, or a [JsonConstructor] whose parameters "
                 + "have the names and types of its members";
     }
-
-    private static bool IsStack(Type type) => PayloadMembers.WithBases(type).Any(static part =>
-        part.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true
-        && part.Name.Contains("Stack", StringComparison.Ordinal));
 
     private static bool IsUnnamed(JsonDerivedType derived, JsonTypeInfo info) =>
         derived.TypeDiscriminator is null && derived.DerivedType != info.Type;

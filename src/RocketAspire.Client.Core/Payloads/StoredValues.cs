@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization.Metadata;
 
 namespace RocketAspire.Client.Payloads;
 
@@ -48,6 +49,12 @@ internal static class StoredValues
             field.FieldType.IsAssignableFrom(property.PropertyType)
             || (IsCollection(field.FieldType) && IsCollection(property.PropertyType));
     }
+
+    /// <summary>The fields that hold the values of these members.</summary>
+    public static IEnumerable<FieldInfo> FieldsOf(IEnumerable<JsonPropertyInfo> members, JsonTypeInfo info) => members
+        .Select(member => PayloadMembers.Behind(member, info))
+        .Select(static member => member is PropertyInfo property ? FieldOf(property) : member)
+        .OfType<FieldInfo>();
 
     public static bool IsAutomatic(PropertyInfo property) => property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
 

@@ -40,8 +40,16 @@ internal abstract class QueueChoice
 
     private sealed class TurnChoice : QueueChoice
     {
-        private const int Best = 4;
-        private const int Worst = -1;
+        /// <summary>A broker's chance to take the message, from worst to best.</summary>
+        private enum Rank
+        {
+            HasUnacknowledgedCopy,
+            FailedInThisSend,
+            FailedEarlier,
+            AnswersAgain,
+            OnlySlow,
+            Available,
+        }
 
         public override bool IsFree => true;
 
@@ -50,13 +58,13 @@ internal abstract class QueueChoice
             var writable = queues.Writable;
             if (writable.Length == 0) return null;
             var next = writable[queues.NextIndex() % writable.Length];
-            if (Rank(next) == Best) return next;
+            if (RankOf(next) == Rank.Available) return next;
 
             // Selects randomly among the best queues, because the next one in order would receive all messages of the avoided queues.
-            var (best, count) = (Worst, 0);
+            var (best, count) = (Rank.HasUnacknowledgedCopy, 0);
             foreach (var queue in writable)
             {
-                var rank = Rank(queue);
+                var rank = RankOf(queue);
                 if (rank < best) continue;
                 if (rank > best) (best, count) = (rank, 0);
                 if (Random.Shared.Next(++count) == 0) next = queue;
@@ -64,15 +72,14 @@ internal abstract class QueueChoice
 
             return next;
 
-            int Rank(MessageQueue queue) => (Contains(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
+            Rank RankOf(MessageQueue queue) => (Contains(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
             {
-                (false, true) => Best,
-                (false, _) when faults.IsOnlySlow(queue.BrokerName) => 3,
-                (true, _) when SendAttempt.AnyUnacknowledged(tried, queue.BrokerName) => Worst,
-                // The broker failed in this send and has answered since.
-                (true, true) => 2,
-                (false, _) => 1,
-                _ => 0,
+                (false, true) => Rank.Available,
+                (false, _) when faults.IsOnlySlow(queue.BrokerName) => Rank.OnlySlow,
+                (true, _) when SendAttempt.AnyUnacknowledged(tried, queue.BrokerName) => Rank.HasUnacknowledgedCopy,
+                (true, true) => Rank.AnswersAgain,
+                (false, _) => Rank.FailedEarlier,
+                _ => Rank.FailedInThisSend,
             };
         }
     }

@@ -15,6 +15,7 @@ public sealed class HiddenValueTests
         Assert.Contains("can't set Money.Amount", Assert.Throws<JsonException>(() => RoundTrip(Tuple.Create(new Money(99)))).Message);
         Assert.Contains("can't set Article.Price", Assert.Throws<JsonException>(() => RoundTrip(Article.Of(99))).Message);
         Assert.Contains("can't set Ranking.Best", Assert.Throws<JsonException>(() => RoundTrip(new Ranking().With(7))).Message);
+        Assert.Contains("can't set Week.Minutes", Assert.Throws<JsonException>(() => RoundTrip(new Week().With(8))).Message);
     }
 
     [Fact]
@@ -31,12 +32,24 @@ public sealed class HiddenValueTests
     }
 
     [Fact]
+    public void A_getter_that_needs_a_service_of_the_sender_is_no_loss() =>
+        Assert.Equal(DateTimeOffset.UnixEpoch, RoundTrip(new Offer { End = DateTimeOffset.UnixEpoch }.With(TimeProvider.System)).End);
+
+    [Fact]
     public void A_type_that_JSON_would_change_is_refused()
     {
         Assert.Contains("would lose Total", Refusal(static () => Json.Serialize(new Page { Total = 99 })));
         Assert.Contains("BigInteger", Refusal(static () => Json.Serialize(Tuple.Create(new BigInteger(99)))));
         Assert.Contains("value of a Celsius", Refusal(static () => Json.Serialize(Tuple.Create(new Celsius(21.5)))));
-        Assert.Contains("would reverse a Stack<Int32>", Refusal(Json.Check<Tuple<Stack<int>>>));
+    }
+
+    [Fact]
+    public void A_stack_is_refused_wherever_it_appears()
+    {
+        const string Problem = "would reverse a Stack<Int32>";
+        Assert.Contains(Problem, Refusal(static () => Json.Serialize(Tuple.Create(new Stack<int>([1, 2])))));
+        Assert.Contains(Problem, Refusal(Json.Check<Tuple<Stack<int>>>));
+        Assert.Contains(Problem, Refusal(static () => Json.Deserialize<Stack<int>>("[2,1]"u8.ToArray())));
     }
 
     private static T RoundTrip<T>(T payload)
@@ -89,6 +102,34 @@ public sealed class HiddenValueTests
         public Ranking With(int score)
         {
             _scores.Add(score);
+            return this;
+        }
+    }
+
+    private sealed class Week
+    {
+        private readonly int[] _hours = new int[7];
+
+        public IEnumerable<int> Minutes => _hours.Select(static hours => hours * 60);
+
+        public Week With(int hours)
+        {
+            _hours[0] = hours;
+            return this;
+        }
+    }
+
+    private sealed class Offer
+    {
+        private TimeProvider? _time;
+
+        public DateTimeOffset End { get; init; }
+
+        public bool IsOver => _time!.GetUtcNow() > End;
+
+        public Offer With(TimeProvider time)
+        {
+            _time = time;
             return this;
         }
     }
