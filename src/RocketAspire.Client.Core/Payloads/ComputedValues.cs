@@ -15,12 +15,15 @@ internal static class ComputedValues
     {
         if (info.Options.IgnoreReadOnlyProperties) return;
         var restored = info.Properties.Where(member => member.Set is not null || PayloadConstructors.IsArgument(member, info)).ToList();
+        var ignored = PayloadMembers.Of(info.Type).OfType<PropertyInfo>().Where(PayloadMembers.IsIgnored)
+            .Select(StoredValues.FieldOf).OfType<FieldInfo>();
         foreach (var member in info.Properties)
         {
             if (ComputedPropertyOf(member, info) is not { } property) continue;
             var restoredByOthers = StoredValues.FieldsOf(restored.Where(other => other != member), info);
-            var readsHiddenField = StoredValues.FieldsReadBy(property).Except(restoredByOthers).Any(static field => !field.IsPublic);
-            if (readsHiddenField) CompareAfterReading(member, property, info);
+            var hidden = StoredValues.FieldsReadBy(property).Where(static field => !field.IsPublic)
+                .Except(restoredByOthers).Except(ignored).ToList();
+            if (hidden.Count > 0) CompareAfterReading(member, property, hidden, info);
         }
     }
 
@@ -35,13 +38,14 @@ internal static class ComputedValues
         return IsScalar(property.PropertyType) || StoredValues.IsCollection(property.PropertyType) ? property : null;
     }
 
-    private static void CompareAfterReading(JsonPropertyInfo member, PropertyInfo property, JsonTypeInfo info)
+    private static void CompareAfterReading(JsonPropertyInfo member, PropertyInfo property, List<FieldInfo> hidden, JsonTypeInfo info)
     {
         ConditionalWeakTable<object, object?> inBodies = [];
         member.Set += inBodies.AddOrUpdate;
         info.OnDeserialized += owner =>
         {
             if (!inBodies.TryGetValue(owner, out var sent) || sent is null || !IsChanged(sent, member, owner)) return;
+            if (AreConstant(hidden, owner, info)) return;
             throw new JsonException(
                 $"reading can't set {PayloadMembers.NameOf(info.Type)}.{property.Name}, so its value would be lost: give it an init "
                 + "accessor or a parameter in a [JsonConstructor], or mark it with [JsonIgnore]");
@@ -61,6 +65,12 @@ internal static class ComputedValues
             return false;
         }
     }
+
+    /// <summary>Each object has the same values, such as a lifetime or a clock, so the getter depends on the time or the machine.</summary>
+    private static bool AreConstant(List<FieldInfo> fields, object owner, JsonTypeInfo info) =>
+        fields.TrueForAll(static field => field.IsInitOnly)
+        && PayloadConstructors.TwinOf(owner, info) is { } twin
+        && fields.TrueForAll(field => Equals(field.GetValue(owner), field.GetValue(twin)));
 
     /// <summary>The order of a set differs between processes, and only scalars have a dependable <c>Equals</c>.</summary>
     private static bool HasSameItems(IEnumerable sent, IEnumerable? arrived)

@@ -22,6 +22,9 @@ internal static class DerivedValues
         };
     }
 
+    /// <summary>Records another loss in the payload that is being written.</summary>
+    public static void Report(string problem) => _problem ??= problem;
+
     /// <summary>A modifier that leaves out computed properties, whose values the receiver computes again.</summary>
     public static void SkipComputed(JsonTypeInfo info)
     {

@@ -43,6 +43,18 @@ internal static class PayloadConstructors
         return PayloadMembers.FieldsOf(info.Type).Except(restored).Any() ? null : () => RuntimeHelpers.GetUninitializedObject(info.Type);
     }
 
+    /// <summary>Calls the constructor again as reading did. Null: the sender may have called another one.</summary>
+    public static object? TwinOf(object owner, JsonTypeInfo info)
+    {
+        if (info.Type.GetConstructors(PayloadMembers.Declared).Where(static one => !IsCopying(one)).ToList() is not [var only]) return null;
+        var members = only.GetParameters().Select(one => info.Properties.FirstOrDefault(member => Binds(one, member, info))).ToList();
+        var isCalledByReading = members is [] || info.CreateObject is null;
+        return isCalledByReading ? only.Invoke([.. members.Select(member => member?.Get?.Invoke(owner))]) : null;
+    }
+
+    private static bool IsCopying(ConstructorInfo constructor) =>
+        constructor.GetParameters() is [var only] && only.ParameterType == constructor.DeclaringType;
+
     private static bool IsUndescribed(JsonTypeInfo info) => info.Type.GetConstructors(PayloadMembers.Declared) is [];
 
     /// <summary>The constructor that System.Text.Json calls.</summary>

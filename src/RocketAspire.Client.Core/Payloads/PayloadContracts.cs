@@ -13,10 +13,9 @@ internal sealed class PayloadContracts(IJsonTypeInfoResolver source, bool mayRef
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
         if (Describe(type, options) is not { } info) return null;
-        HiddenValues.RefuseChangedCollection(info);
+        HiddenValues.Watch(info);
         if (!PayloadMembers.HasMembers(info)) return info;
         RefuseWriteOnly(info);
-        HiddenValues.RefuseOpaque(info);
         foreach (var member in info.Properties.ToList())
         {
             var behind = PayloadMembers.Behind(member, info);

@@ -27,6 +27,7 @@ internal static class ReadableTypes
 
     private static string? OwnProblemOf(JsonTypeInfo info)
     {
+        if (HiddenValues.ProblemOfCollection(info) is { } changed) return changed;
         var name = PayloadMembers.NameOf(info.Type);
         if (info.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary && !CanCreateCollection(info))
             return $"reading can't create a {name}: declare the member as a list, an array or a dictionary, or mark it with [JsonIgnore]";

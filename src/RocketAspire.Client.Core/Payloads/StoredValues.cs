@@ -31,6 +31,7 @@ internal static class StoredValues
                 : field.SetValue;
         }
 
+        if (IsStack(field.FieldType)) return null;
         var copy = field.FieldType.GetConstructors().FirstOrDefault(one =>
             one.GetParameters() is [var items] && items.ParameterType.IsAssignableFrom(property.PropertyType));
         return copy is null ? null : (owner, value) => field.SetValue(owner, value is null ? null : copy.Invoke([value]));
@@ -59,6 +60,10 @@ internal static class StoredValues
     public static bool IsAutomatic(PropertyInfo property) => property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
 
     public static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
+
+    /// <summary>A stack that is built from its own elements has them in the reverse order.</summary>
+    public static bool IsStack(Type type) => PayloadMembers.WithBases(type).Any(static part =>
+        PayloadMembers.IsOfPlatform(part) && part.Name.Contains("Stack", StringComparison.Ordinal));
 
     /// <summary>The fields of its own type that a getter reads. It finds none in a generic type or a native program.</summary>
     public static IEnumerable<FieldInfo> FieldsReadBy(PropertyInfo property)

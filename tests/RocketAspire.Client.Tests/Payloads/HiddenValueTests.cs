@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -36,6 +37,25 @@ public sealed class HiddenValueTests
         Assert.Equal(DateTimeOffset.UnixEpoch, RoundTrip(new Offer { End = DateTimeOffset.UnixEpoch }.With(TimeProvider.System)).End);
 
     [Fact]
+    public void A_getter_that_reads_a_constant_or_an_ignored_member_is_no_loss()
+    {
+        var body = """{"end":"2020-01-01T00:00:00Z","isExpired":false,"left":"00:00:01","hasEvents":true}"""u8.ToArray();
+        Assert.True(Json.Deserialize<Reservation>(body).IsExpired);
+    }
+
+    [Fact]
+    public void A_field_that_each_constructor_call_sets_anew_is_no_constant() =>
+        Assert.Contains("can't set Ticket.Code", Assert.Throws<JsonException>(static () => RoundTrip(new Ticket())).Message);
+
+    [Fact]
+    public void A_refused_type_passes_where_it_is_computed_or_has_a_converter()
+    {
+        var wallet = RoundTrip(new Wallet("99") { Steps = new([1, 2]) });
+        Assert.Equal((99, 2), ((int)wallet.Wei, wallet.Steps.Peek()));
+        Assert.Equal("""{"item1":[1]}"""u8, Json.Serialize(Tuple.Create<object>(wallet.Numbers())).Span);
+    }
+
+    [Fact]
     public void A_type_that_JSON_would_change_is_refused()
     {
         Assert.Contains("would lose Total", Refusal(static () => Json.Serialize(new Page { Total = 99 })));
@@ -50,6 +70,7 @@ public sealed class HiddenValueTests
         Assert.Contains(Problem, Refusal(static () => Json.Serialize(Tuple.Create(new Stack<int>([1, 2])))));
         Assert.Contains(Problem, Refusal(Json.Check<Tuple<Stack<int>>>));
         Assert.Contains(Problem, Refusal(static () => Json.Deserialize<Stack<int>>("[2,1]"u8.ToArray())));
+        Assert.Contains("can't set Editor.History", Refusal(Json.Check<Editor>));
     }
 
     private static T RoundTrip<T>(T payload)
@@ -132,6 +153,58 @@ public sealed class HiddenValueTests
             _time = time;
             return this;
         }
+    }
+
+    private sealed record Reservation(DateTimeOffset End)
+    {
+        private readonly TimeSpan _grace = TimeSpan.FromMinutes(5);
+        private readonly TimeProvider _time = TimeProvider.System;
+        private readonly List<string> _events = [];
+
+        public bool IsExpired => DateTimeOffset.UtcNow > End + _grace;
+
+        public TimeSpan Left => End - _time.GetUtcNow();
+
+        [JsonIgnore]
+        public IReadOnlyList<string> Events => _events;
+
+        public bool HasEvents => _events.Count > 0;
+    }
+
+    private sealed class Ticket
+    {
+        private readonly Guid _id = Guid.NewGuid();
+
+        public string Code => _id.ToString("N");
+    }
+
+    private sealed record Wallet(string Text)
+    {
+        public BigInteger Wei => BigInteger.Parse(Text, CultureInfo.InvariantCulture);
+
+        [JsonConverter(typeof(BottomFirst))]
+        public Stack<int> Steps { get; init; } = [];
+
+        public IEnumerable<int> Numbers()
+        {
+            yield return Steps.Min();
+        }
+    }
+
+    private sealed class BottomFirst : JsonConverter<Stack<int>>
+    {
+        public override Stack<int> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            new(JsonSerializer.Deserialize<int[]>(ref reader, options)!);
+
+        public override void Write(Utf8JsonWriter writer, Stack<int> value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value.Reverse().ToArray(), options);
+    }
+
+    private sealed class Editor
+    {
+        private readonly Stack<int> _undo = [];
+
+        public int[] History => _undo.ToArray();
     }
 
     private sealed class Cart
