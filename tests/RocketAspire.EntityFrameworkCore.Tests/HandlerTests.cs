@@ -44,6 +44,16 @@ public sealed class HandlerTests : SqliteSite
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(new CancellationToken(canceled: true)));
             db.Add(new Order(9));
         },
+        ["shared transaction"] = static async db =>
+        {
+            await db.SaveChangesAsync();
+            await db.Database.OpenConnectionAsync();
+            await using var transaction = await db.Database.GetDbConnection().BeginTransactionAsync();
+            await db.Database.UseTransactionAsync(transaction);
+            db.Publish(new ParcelPacked(2));
+            await db.SaveChangesAsync();
+            await transaction.CommitAsync();
+        },
         ["no commit"] = static async db =>
         {
             await db.SaveChangesAsync();
@@ -102,6 +112,7 @@ public sealed class HandlerTests : SqliteSite
     [InlineData("violated key", false)]
     [InlineData("conflict", false)]
     [InlineData("rollback", false)]
+    [InlineData("shared transaction", false)]
     [InlineData("nothing", true)]
     [InlineData("message after the save", true)]
     [InlineData("change after a failure", true)]

@@ -33,7 +33,7 @@ internal static class UnsavedContexts
             if (db.Model.FindEntityType(typeof(InboxRow)) is null) types.TryRemove(type, out _);
             else if (TriedChanges.HasOthers(db)) throw Refusal(call, db.GetType().Name, hasInbox: inbox is not null);
             // Around an inbox, a middleware may still commit.
-            else if (inbox is null && db.Database.CurrentTransaction is not null) throw OpenTransaction(call, db.GetType().Name);
+            else if (inbox is null && SharedTransactions.HasOwnOpen(db)) throw OpenTransaction(call, db.GetType().Name);
         }
     }
 
