@@ -54,6 +54,15 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_reply_needs_no_probe_at_a_broker_that_does_not_acknowledge()
+    {
+        await using var producer = await StartAsync(static number => number == 4 ? ResponseCode.Success : ResponseCode.SlaveNotAvailable);
+        for (var i = 0; i < 3; i++) await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(Message, Ct));
+
+        Assert.Equal(SendStatus.Ok, (await SendAsync(producer, "reply")).Status);
+    }
+
+    [Fact]
     public async Task Each_of_many_concurrent_sends_throws()
     {
         await using var producer = await StartAsync(static _ => ResponseCode.FlushSlaveTimeout);

@@ -70,6 +70,7 @@ internal sealed class AcknowledgementGate(RocketMQProducerOptions options)
         if (_doubts.ContainsKey(brokerName) && Concerns(message, kind)) _doubts.TryRemove(brokerName, out _);
     }
 
+    /// <summary>A broker answers a reply without waiting for its slave, so that answer proves nothing.</summary>
     private bool Concerns(OutgoingMessage message, SendKind kind) =>
-        DemandsAcknowledgement(kind, options) && message.Messages is [{ WaitUntilStored: true }, ..];
+        kind != SendKind.Reply && DemandsAcknowledgement(kind, options) && message.Messages is [{ WaitUntilStored: true }, ..];
 }
