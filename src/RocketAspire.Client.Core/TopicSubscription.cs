@@ -40,7 +40,7 @@ public sealed record TopicSubscription
                 nameof(tags));
         }
 
-        return new(topic, tags.IsEmpty ? "*" : string.Join(" || ", tags.ToArray()), "TAG");
+        return ExactTags(topic, tags);
     }
 
     /// <summary>
@@ -57,4 +57,8 @@ public sealed record TopicSubscription
     /// <summary>Creates a subscription to all messages of the topic.</summary>
     /// <exception cref="ArgumentException">The topic's name is invalid.</exception>
     public static implicit operator TopicSubscription(string topic) => Tags(topic);
+
+    /// <summary>For tags that are no typed list, such as the tag that a bound type is sent with.</summary>
+    internal static TopicSubscription ExactTags(string topic, params ReadOnlySpan<string> tags) =>
+        new(topic, tags.IsEmpty ? "*" : string.Join(" || ", tags.ToArray()), "TAG");
 }

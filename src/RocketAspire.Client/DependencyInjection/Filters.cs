@@ -18,8 +18,9 @@ internal static class Filters
     [
         .. subscriptions.Distinct().GroupBy(static one => one.Topic).Select(static topic => topic.Count() == 1 ? topic.First()
             : topic.FirstOrDefault(static one => TagsOf(one) is [])
-                ?? Normal(TopicSubscription.Tags(topic.Key, [.. topic.SelectMany(TagsOf)]))),
+                ?? Normal(TopicSubscription.ExactTags(topic.Key, [.. topic.SelectMany(TagsOf)]))),
     ];
 
-    private static TopicSubscription Normal(TopicSubscription one) => one.IsSql() ? one : TopicSubscription.Tags(one.Topic, TagsOf(one));
+    private static TopicSubscription Normal(TopicSubscription one) =>
+        one.IsSql() ? one : TopicSubscription.ExactTags(one.Topic, TagsOf(one));
 }

@@ -47,7 +47,7 @@ internal sealed class RegisteredHandler
             // Only tags that this call names itself replace the type's tag.
             taken = [.. Subscriptions.Select(one => Declared is [] && Filters.TagsOf(one) is not [] ? one : WithTag(one))];
 
-            TopicSubscription WithTag(TopicSubscription one) => bound.Tag is { } tag ? TopicSubscription.Tags(one.Topic, tag) : one;
+            TopicSubscription WithTag(TopicSubscription one) => bound.Tag is { } tag ? TopicSubscription.ExactTags(one.Topic, tag) : one;
         }
 
         Routes = [.. taken.Select(one => new Route(one, Options.Namespace))];

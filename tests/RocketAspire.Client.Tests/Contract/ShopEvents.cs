@@ -9,6 +9,9 @@ public sealed record Paid(int OrderNumber) : ShopEvent(OrderNumber);
 [RocketMQTopic("Orders", "cancelled")]
 public sealed record Cancelled(int OrderNumber, string Reason = "late") : ShopEvent(OrderNumber);
 
+[RocketMQTopic("Orders", "paid,late")]
+public sealed record PaidLate(int OrderNumber) : ShopEvent(OrderNumber);
+
 [RocketMQTopic("Refunds")]
 public sealed record Refunded(int OrderNumber) : ShopEvent(OrderNumber);
 

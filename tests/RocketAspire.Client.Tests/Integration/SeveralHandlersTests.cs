@@ -214,6 +214,15 @@ public sealed class SeveralHandlersTests
         Assert.Contains($"take '{tags}' for a single tag of Orders", refusal.Message);
     }
 
+    [Fact]
+    public async Task The_tag_of_a_bound_type_may_have_a_comma()
+    {
+        await using var shop = await Shop.OpenAsync();
+        await shop.StartAsync(static builder => builder.AddRocketMQConsumer<Handler<PaidLate>, PaidLate>("rocketmq", "g"));
+        await shop.DeliverAsync(new PaidLate(1));
+        Assert.Equal([new PaidLate(1)], shop.Done);
+    }
+
     private static async Task<IReadOnlyList<RocketMQConsumer>> RunningAsync(TestApplication app, int count)
     {
         var consumers = app.Services.GetRequiredService<IRocketMQConsumers>();
