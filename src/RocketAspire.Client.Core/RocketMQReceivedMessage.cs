@@ -30,11 +30,7 @@ public sealed class RocketMQReceivedMessage
     {
         Record = record;
         Queue = asked?.QueueId == record.QueueId && asked.Topic == record.Topic ? asked : new(record.Topic, brokerName, record.QueueId);
-        // A retry is stored in the group's retry topic; applications expect the original topic.
-        WireTopic = PopTopics.IsRetry(record.Topic)
-            ? PopTopics.Normal(
-                Property(MessageProperties.RetryTopic) ?? record.Topic, group ?? record.Topic[TopicNames.RetryPrefix.Length..])
-            : record.Topic;
+        WireTopic = PopTopics.IsRetry(record.Topic) ? TopicOfRetry(group ?? record.Topic[TopicNames.RetryPrefix.Length..]) : record.Topic;
         Topic = Namespaces.Unwrap(ns, WireTopic);
         OriginalTopic = DeadLetters.OriginOf(this) is var first && first == WireTopic ? Topic : Namespaces.Unwrap(ns, first);
         Tag = Property(MessageProperties.Tags);
@@ -94,7 +90,7 @@ public sealed class RocketMQReceivedMessage
     /// </summary>
     public string? DeadLetterReason => Property(DeadLetters.ReasonProperty);
 
-    internal bool IsDeadLetter => WireTopic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
+    internal bool IsDeadLetter => DeadLetters.IsTopic(WireTopic);
 
     /// <summary>The tag that the producer set, or null.</summary>
     public string? Tag { get; }
@@ -272,5 +268,13 @@ public sealed class RocketMQReceivedMessage
         }
 
         return _weight;
+    }
+
+    /// <summary>A retry is stored in the group's retry topic; applications expect the topic that they subscribe to.</summary>
+    private string TopicOfRetry(string group)
+    {
+        // A popped dead letter keeps the property from the group in which it died.
+        var popped = PopTopics.Normal(Record.Topic, group);
+        return DeadLetters.IsTopic(popped) ? popped : PopTopics.Normal(Property(MessageProperties.RetryTopic) ?? Record.Topic, group);
     }
 }

@@ -98,7 +98,9 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
             var isLast = deadLetter || message.Record.ReconsumeTimes >= limit;
             reason = reason is not null && isLast ? DeadLetters.Fit(reason) : null;
             if (reason is not null && await StoreWithReasonAsync(message, reason).ConfigureAwait(false)) return true;
-            if (await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false))
+            // A broker would name the dead letter's original topic in its retry, which then looks like a new message.
+            var needsCopy = !isLast && DeadLetters.IsTopic(message.Record.Topic);
+            if (!needsCopy && await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false))
             {
                 if (_asked.TryAdd(message.Queue.BrokerName, true)) _ = WarnOfDiscardAsync(message.Queue);
                 return true;
@@ -286,6 +288,7 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
             [MessageProperties.RetryTopic] = originalTopic,
         };
         properties.TryAdd(MessageProperties.OriginMessageId, message.OffsetMessageId);
+        if (message.IsDeadLetter) properties[DeadLetters.RetriedOriginProperty] = DeadLetters.OriginOf(message);
         foreach (var name in NotCopied) properties.Remove(name);
         return properties;
     }

@@ -13,18 +13,32 @@ internal static class DeadLetters
 
     public const string OriginTopicProperty = "DLQ_ORIGIN_TOPIC";
 
+    /// <summary>This client's own property: the original topic of a dead letter that its reader retries.</summary>
+    public const string RetriedOriginProperty = "__DLQ_ORIGIN";
+
     /// <summary>In characters. A reason shares 32 KiB with the message's other properties.</summary>
     public const int MaxReasonLength = 512;
 
     /// <summary>Returns the topic that the producer sent the message to, including its namespace.</summary>
     public static string OriginOf(RocketMQReceivedMessage message)
     {
-        var stored = message.Record.Topic;
-        if (!stored.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal)) return message.WireTopic;
-        var origin = message.Property(MessageProperties.RetryTopic) ?? message.Property(OriginTopicProperty);
+        var topic = message.WireTopic;
+        if (!message.IsDeadLetter) return topic;
+        var origin = message.Property(RetriedOriginProperty)
+            ?? message.Property(MessageProperties.RetryTopic)
+            ?? message.Property(OriginTopicProperty);
         // A broker names the topic that it read the message from, which is a retry topic for a message that was popped again.
-        return origin is null ? stored : PopTopics.Normal(origin, stored[TopicNames.DlqPrefix.Length..]);
+        return origin is null ? topic : PopTopics.Normal(origin, topic[TopicNames.DlqPrefix.Length..]);
     }
+
+    public static bool IsTopic(string topic) => topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Tells one death of a message from another, and stays the same in the reader's retries. The message's id doesn't suffice: it can die
+    /// in several groups, and again after a resend.
+    /// </summary>
+    public static string KeyOf(RocketMQReceivedMessage letter) =>
+        $"{letter.MessageId} {letter.Topic} {letter.Property(MessageProperties.OriginMessageId) ?? letter.OffsetMessageId}";
 
     public static string ReasonOf(Exception error) => Fit($"{error.GetType().Name}: {error.Message}");
 

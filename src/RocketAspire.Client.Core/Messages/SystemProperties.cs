@@ -39,6 +39,7 @@ internal static class SystemProperties
         MessageProperties.LiteTopic,
         ClientTelemetry.TraceParent,
         DeadLetters.ReasonProperty,
+        DeadLetters.RetriedOriginProperty,
         Passes,
         ResentLetter,
         "BORN_HOST", "BORN_TIMESTAMP", "DLQ_ORIGIN_TOPIC", "DLQ_ORIGIN_MESSAGE_ID", "EXTEND_UNIQ_INFO", "INNER_MULTI_DISPATCH",

@@ -79,9 +79,8 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
                 $"the inbox key of message {message.MessageId} is empty: let the function of UseInbox return a key for each message");
     }
 
-    /// <summary>A message can become a dead letter in several groups, and again after a resend, always with the same id.</summary>
     private static string DefaultKeyOf(RocketMQReceivedMessage message) =>
-        message.IsDeadLetter ? $"{message.MessageId} {message.Queue} {message.QueueOffset}" : message.MessageId;
+        message.IsDeadLetter ? DeadLetters.KeyOf(message) : message.MessageId;
 
     private async Task<ConsumeResult> AttemptAsync(
         TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> all,

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Scenarios.Tests.Harness;
@@ -43,6 +44,13 @@ internal static class DeadLetterScenarios
         return Assert.Single(await ReadAsync(scenario, group, 1)).DeadLetterReason ?? "no reason";
     }
 
+    [Scenario]
+    public static Task Dead_letters_keep_their_identity_when_their_reader_retries(Scenario scenario) => RetryAsync(scenario, pops: false);
+
+    [Scenario]
+    public static Task<string> Dead_letters_keep_their_identity_when_a_popping_reader_retries(Scenario scenario) =>
+        PopScenarios.OrUnsupportedAsync(() => RetryAsync(scenario, pops: true));
+
     /// <summary>Consumes the dead letters of a group, and returns them in the order of their bodies.</summary>
     public static async Task<RocketMQReceivedMessage[]> ReadAsync(Scenario scenario, string group, int count)
     {
@@ -51,6 +59,27 @@ internal static class DeadLetterScenarios
         await scenario.StoredAsync(topic, count);
         var inbox = await scenario.ConsumeAsync(await scenario.MemberAsync(topic) with { ConsumeFromWhere = ConsumeFromWhere.FirstOffset });
         return [.. (await inbox.DistinctAsync(count)).OrderBy(Clients.Text, StringComparer.Ordinal)];
+    }
+
+    private static async Task RetryAsync(Scenario scenario, bool pops)
+    {
+        var topic = await scenario.TopicAsync();
+        var member = await scenario.MemberAsync(topic);
+        await scenario.ConsumeAsync(member, static (_, _) => new(ConsumeResult.DeadLetter));
+        var sent = await (await scenario.ProducerAsync()).SendAsync(Message(topic, 0), scenario.Ct);
+        var letter = Assert.Single(await ReadAsync(scenario, member.Group, 1));
+
+        var calls = new ConcurrentQueue<RocketMQReceivedMessage>();
+        await scenario.ConsumeAsync(await scenario.MemberAsync(letter.Topic) with { Pop = pops }, (message, _) =>
+        {
+            calls.Enqueue(message);
+            return new(calls.Count < 3 ? ConsumeResult.RetryAtLevel(1) : ConsumeResult.Success);
+        });
+
+        await scenario.UntilAsync("two retries", () => calls.Count >= 3);
+        Assert.All(calls, call => Assert.Equal(
+            (letter.Topic, topic, sent.MessageId, letter.Properties[MessageProperties.OriginMessageId]),
+            (call.Topic, call.OriginalTopic, call.ToMessage().MessageId, call.Property(MessageProperties.OriginMessageId))));
     }
 
     private static async Task GiveUpAsync(Scenario scenario, bool orderly)
