@@ -32,7 +32,7 @@ public sealed record TopicSubscription
         foreach (var tag in tags)
         {
             ArgumentException.ThrowIfNullOrWhiteSpace(tag, nameof(tags));
-            var looksLikeList = tag.Replace("||", "", StringComparison.Ordinal).AsSpan().ContainsAny(',', '|');
+            var looksLikeList = tag.Replace("||", "", StringComparison.Ordinal).AsSpan().ContainsAny(',', '\uFF0C', '|');
             if (!looksLikeList) continue;
             throw new ArgumentException(
                 $"brokers would take '{tag}' for a single tag of {topic}, and skip all other messages: separate tags with ||. For a tag "

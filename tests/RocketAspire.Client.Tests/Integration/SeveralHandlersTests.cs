@@ -205,6 +205,7 @@ public sealed class SeveralHandlersTests
 
     [Theory]
     [InlineData("a,b")]
+    [InlineData("a，b")]
     [InlineData("a | b")]
     public async Task Tags_with_a_wrong_separator_are_refused(string tags)
     {
