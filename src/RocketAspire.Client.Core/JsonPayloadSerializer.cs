@@ -149,6 +149,10 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
             const string Remedy = "If senders may leave a member out, give it a default value in the constructor, and don't require it";
             throw new JsonException($"{e.Message.TrimEnd('.')}. {Remedy}", e.Path, e.LineNumber, e.BytePositionInLine, e);
         }
+        catch (NotSupportedException e) when (ReadableTypes.ProblemOf(typeInfo) is { } problem)
+        {
+            throw new NotSupportedException(problem, e);
+        }
     }
 
     private static JsonTypeInfo<T> TypeInfo<T>(JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));

@@ -21,7 +21,7 @@ internal static class ComputedValues
         {
             if (ComputedPropertyOf(member, info) is not { } property) continue;
             var restoredByOthers = StoredValues.FieldsOf(restored.Where(other => other != member), info);
-            var hidden = StoredValues.FieldsReadBy(property).Where(static field => !field.IsPublic)
+            var hidden = GetterCode.FieldsReadBy(property).Where(static field => !field.IsPublic)
                 .Except(restoredByOthers).Except(ignored).ToList();
             if (hidden.Count > 0) CompareAfterReading(member, property, hidden, info);
         }
@@ -61,7 +61,7 @@ internal static class ComputedValues
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The getter needs a service that only the sender had. It throws for the handler too, so nobody reads a wrong value.
+            // The getter needs a service that only the sender had. It throws in the handler too, so it returns no wrong value.
             return false;
         }
     }

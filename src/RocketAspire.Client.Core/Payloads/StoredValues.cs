@@ -26,15 +26,14 @@ internal static class StoredValues
         if (field.FieldType.IsAssignableFrom(property.PropertyType))
         {
             var mayCompute = !IsAutomatic(property) && (property.PropertyType.IsValueType || property.PropertyType == typeof(string));
-            return mayCompute && !IsCollection(property.PropertyType)
-                ? (owner, value) => SetUnlessComputed(property, field, owner, value)
-                : field.SetValue;
+            if (IsCollection(property.PropertyType)) return (owner, value) => SetCollection(field, owner, value);
+            return mayCompute ? (owner, value) => SetUnlessComputed(property, field, owner, value) : field.SetValue;
         }
 
         if (IsStack(field.FieldType)) return null;
         var copy = field.FieldType.GetConstructors().FirstOrDefault(one =>
             one.GetParameters() is [var items] && items.ParameterType.IsAssignableFrom(property.PropertyType));
-        return copy is null ? null : (owner, value) => field.SetValue(owner, value is null ? null : copy.Invoke([value]));
+        return copy is null ? null : (owner, value) => SetCollection(field, owner, value is null ? null : copy.Invoke([value]));
     }
 
     /// <summary>The field of an automatic property, the one that the getter returns, or one with the property's name.</summary>
@@ -65,22 +64,11 @@ internal static class StoredValues
     public static bool IsStack(Type type) => PayloadMembers.WithBases(type).Any(static part =>
         PayloadMembers.IsOfPlatform(part) && part.Name.Contains("Stack", StringComparison.Ordinal));
 
-    /// <summary>The fields of its own type that a getter reads. It finds none in a generic type or a native program.</summary>
-    public static IEnumerable<FieldInfo> FieldsReadBy(PropertyInfo property)
-    {
-        // ECMA-335, partition III: ldfld TOKEN, or ldflda TOKEN.
-        var code = CodeOf(property) ?? [];
-        var tokens = Enumerable.Range(0, Math.Max(0, code.Length - sizeof(int)))
-            .Where(at => code[at] is 0x7B or 0x7C).Select(at => BitConverter.ToInt32(code, at + 1)).ToList();
-        return tokens.Count == 0 ? []
-            : property.DeclaringType!.GetFields(PayloadMembers.Declared).Where(field => tokens.Contains(field.MetadataToken));
-    }
-
     /// <summary>Recognizes <c>Items => _lines</c>, also with <c>AsReadOnly()</c>, <c>ToList()</c> or <c>ToArray()</c>.</summary>
     public static FieldInfo? ReturnedField(PropertyInfo property)
     {
         // ECMA-335, partition III: ldarg.0, ldfld TOKEN, an optional call or callvirt TOKEN, ret.
-        var code = CodeOf(property);
+        var code = GetterCode.Of(property.GetMethod);
         if (code is not [0x02, 0x7B, _, _, _, _, .. var call, 0x2A]) return null;
         var (module, arguments) = (property.Module, property.DeclaringType!.GenericTypeArguments);
         var isView = call is [0x28 or 0x6F, _, _, _, _]
@@ -89,8 +77,14 @@ internal static class StoredValues
         return field is not null && (field.FieldType == property.PropertyType || IsCollection(field.FieldType)) ? field : null;
     }
 
-    private static byte[]? CodeOf(PropertyInfo property) =>
-        RuntimeFeature.IsDynamicCodeSupported ? property.GetMethod?.GetMethodBody()?.GetILAsByteArray() : null;
+    /// <summary>A set or dictionary keeps the comparer of its initializer.</summary>
+    private static void SetCollection(FieldInfo field, object owner, object? items)
+    {
+        var initial = field.GetValue(owner);
+        var comparer = items is null ? null : initial?.GetType().GetProperty("Comparer")?.GetValue(initial);
+        var copy = comparer is null ? null : initial!.GetType().GetConstructor([items!.GetType(), comparer.GetType()]);
+        field.SetValue(owner, copy?.Invoke(BindingFlags.DoNotWrapExceptions, null, [items, comparer], null) ?? items);
+    }
 
     /// <summary>In <c>Price => _price / 100</c> the names match too, but the field must not get the property's value.</summary>
     private static void SetUnlessComputed(PropertyInfo property, FieldInfo field, object owner, object? value)

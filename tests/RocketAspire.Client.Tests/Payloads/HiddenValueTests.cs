@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -18,6 +19,25 @@ public sealed class HiddenValueTests
         Assert.Contains("can't set Ranking.Best", Assert.Throws<JsonException>(() => RoundTrip(new Ranking().With(7))).Message);
         Assert.Contains("can't set Week.Minutes", Assert.Throws<JsonException>(() => RoundTrip(new Week().With(8))).Message);
     }
+
+    [Theory]
+    [InlineData("""{"byMethod":4}""", "ByMethod")]
+    [InlineData("""{"byProperty":4}""", "ByProperty")]
+    [InlineData("""{"values":[1],"byLambda":[3]}""", "ByLambda")]
+    public void A_getter_may_reach_its_field_indirectly(string body, string member) => Assert.Contains(
+        $"can't set Indirect.{member}",
+        Assert.Throws<JsonException>(() => Json.Deserialize<Indirect>(Encoding.UTF8.GetBytes(body))).Message);
+
+    [Fact]
+    public void A_collection_without_a_setter_keeps_its_comparer()
+    {
+        var labels = RoundTrip(new Labels { Tags = { "Ab" }, Prices = { ["Ab"] = 1 }, Scores = { 1, 2 } });
+        Assert.Equal((true, true, 2), (labels.Tags.Contains("ab"), labels.Prices.ContainsKey("ab"), labels.Scores.First()));
+    }
+
+    [Fact]
+    public void Reading_names_the_remedy_for_a_collection_that_it_can_not_create() => Assert.Contains("declare the member as a list",
+        Assert.Throws<NotSupportedException>(static () => Json.Deserialize<IReadOnlySet<int>>("[1]"u8.ToArray())).Message);
 
     [Fact]
     public void Such_a_value_arrives_through_a_marked_constructor() => Assert.Equal(99, RoundTrip(new MarkedMoney(99)).Amount);
@@ -169,6 +189,34 @@ public sealed class HiddenValueTests
         public IReadOnlyList<string> Events => _events;
 
         public bool HasEvents => _events.Count > 0;
+    }
+
+    private sealed class Indirect
+    {
+        private int _factor = 1;
+
+        public int[] Values { get; init; } = [];
+
+        public int ByMethod => Doubled();
+
+        public int ByProperty => Raw * 2;
+
+        public IEnumerable<int> ByLambda => Values.Select(value => value * _factor);
+
+        internal int Raw { get; set; }
+
+        public void Scale(int factor) => _factor = factor;
+
+        private int Doubled() => _factor * 2;
+    }
+
+    private sealed class Labels
+    {
+        public HashSet<string> Tags { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+        public Dictionary<string, int> Prices { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+        public SortedSet<int> Scores { get; } = new(Comparer<int>.Create(static (a, b) => b - a));
     }
 
     private sealed class Ticket
