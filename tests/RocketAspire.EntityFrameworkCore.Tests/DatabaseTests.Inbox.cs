@@ -39,6 +39,37 @@ public abstract partial class DatabaseTests
         }
     }
 
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("commit", false)]
+    [InlineData("commit and disposal", false)]
+    [InlineData("rollback", false)]
+    public async Task A_handler_without_an_inbox_fails_while_a_transaction_that_it_uses_is_open(string ending, bool fails)
+    {
+        await using var site = await StartAsync();
+        var script = new Script(async (db, _) =>
+        {
+            await db.SaveChangesAsync(Ct);
+            await db.Database.OpenConnectionAsync(Ct);
+            var transaction = await db.Database.GetDbConnection().BeginTransactionAsync(Ct);
+            await db.Database.UseTransactionAsync(transaction, Ct);
+            if (ending is "commit" or "commit and disposal") await transaction.CommitAsync(Ct);
+            if (ending is "commit and disposal") await transaction.DisposeAsync();
+            if (ending is "rollback") await transaction.RollbackAsync(Ct);
+            return ConsumeResult.Success;
+        });
+        await site.StartAsync(builder =>
+        {
+            builder.Services.AddSingleton(script);
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static one => one.MaxReconsumeTimes = 1);
+        });
+        await site.RocketMQ.SendAsync(Placed(1), Ct);
+
+        var dead = await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct);
+        Assert.Equal(fails ? 1 : 0, dead.Count);
+        Assert.All(dead, static letter => Assert.Contains("has left a transaction of ShopDb open", letter.DeadLetterReason));
+    }
+
     [Fact]
     public async Task Two_kinds_of_messages_with_one_key_cause_a_warning_and_duplicates_do_not()
     {

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using RocketAspire.Client.Handlers;
@@ -33,7 +35,23 @@ internal static class UnsavedContexts
             if (db.Model.FindEntityType(typeof(InboxRow)) is null) types.TryRemove(type, out _);
             else if (TriedChanges.HasOthers(db)) throw Refusal(call, db.GetType().Name, hasInbox: inbox is not null);
             // Around an inbox, a middleware may still commit.
-            else if (inbox is null && SharedTransactions.HasOwnOpen(db)) throw OpenTransaction(call, db.GetType().Name);
+            else if (inbox is null && HasOpenTransaction(db)) throw OpenTransaction(call, db.GetType().Name);
+        }
+    }
+
+    /// <summary>Asks the driver, because a context keeps a transaction that it only uses, also after the owner's commit.</summary>
+    private static bool HasOpenTransaction(DbContext db)
+    {
+        if (db.Database.CurrentTransaction is not IInfrastructure<DbTransaction> { Instance: var transaction }) return false;
+        try
+        {
+            // ADO.NET has no flag for a transaction's end. After it, most drivers clear the connection, and Npgsql throws here.
+            _ = transaction.IsolationLevel;
+            return transaction.Connection == db.Database.GetDbConnection();
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
         }
     }
 

@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
@@ -20,12 +19,6 @@ internal static class SharedTransactions
         shared.Guards.Add(guard);
         Open.AddOrUpdate(transaction, shared);
     }
-
-    /// <summary>A context keeps a transaction that it only uses, also after the owner's commit.</summary>
-    public static bool HasOwnOpen(DbContext db) =>
-        db.Database.CurrentTransaction is IInfrastructure<DbTransaction> current and IDbContextTransaction { TransactionId: var id }
-        && Open.TryGetValue(current.Instance, out var shared)
-        && shared.OwnerId == id;
 
     /// <summary>Takes the events of all contexts, also of those without an outbox.</summary>
     /// <exception cref="InvalidOperationException">The commit would lack a message of another context.</exception>
