@@ -46,10 +46,14 @@ internal static class PayloadConstructors
     /// <summary>Calls the constructor again as reading did. Null: the sender may have called another one.</summary>
     public static object? TwinOf(object owner, JsonTypeInfo info)
     {
-        if (info.Type.GetConstructors(PayloadMembers.Declared).Where(static one => !IsCopying(one)).ToList() is not [var only]) return null;
-        var members = only.GetParameters().Select(one => info.Properties.FirstOrDefault(member => Binds(one, member, info))).ToList();
-        var isCalledByReading = members is [] || info.CreateObject is null;
-        return isCalledByReading ? only.Invoke([.. members.Select(member => member?.Get?.Invoke(owner))]) : null;
+        var constructors = info.Type.GetConstructors(PayloadMembers.Declared).Where(static one => !IsCopying(one)).ToList();
+        if (constructors is not [var only]) return null;
+        var parameters = only.GetParameters();
+        var isCalledByReading = parameters is [] || info.CreateObject is null;
+        return isCalledByReading ? only.Invoke([.. parameters.Select(ArgumentFor)]) : null;
+
+        object? ArgumentFor(ParameterInfo parameter) =>
+            info.Properties.FirstOrDefault(member => Binds(parameter, member, info))?.Get?.Invoke(owner);
     }
 
     private static bool IsCopying(ConstructorInfo constructor) =>

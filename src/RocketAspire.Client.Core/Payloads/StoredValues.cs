@@ -81,10 +81,18 @@ internal static class StoredValues
     private static void SetCollection(FieldInfo field, object owner, object? items)
     {
         var initial = field.GetValue(owner);
-        var comparer = items is null ? null : initial?.GetType().GetProperty("Comparer")?.GetValue(initial);
-        var copy = comparer is null ? null : initial!.GetType().GetConstructor([items!.GetType(), comparer.GetType()]);
-        field.SetValue(owner, copy?.Invoke(BindingFlags.DoNotWrapExceptions, null, [items, comparer], null) ?? items);
+        field.SetValue(owner, initial is null || items is null ? items : WithComparerOf(initial, items));
     }
+
+    private static object WithComparerOf(object initial, object items)
+    {
+        var comparer = ComparerOf(initial);
+        if (comparer is null || comparer.Equals(ComparerOf(items))) return items;
+        var copy = initial.GetType().GetConstructor([items.GetType(), comparer.GetType()]);
+        return copy?.Invoke(BindingFlags.DoNotWrapExceptions, null, [items, comparer], null) ?? items;
+    }
+
+    private static object? ComparerOf(object collection) => collection.GetType().GetProperty("Comparer")?.GetValue(collection);
 
     /// <summary>In <c>Price => _price / 100</c> the names match too, but the field must not get the property's value.</summary>
     private static void SetUnlessComputed(PropertyInfo property, FieldInfo field, object owner, object? value)
