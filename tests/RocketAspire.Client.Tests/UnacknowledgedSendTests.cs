@@ -15,6 +15,7 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     private readonly StubCluster _cluster = new();
     private readonly ConcurrentQueue<RemotingCommand> _ends = new();
     private int _stored;
+    private int _probes;
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -54,12 +55,16 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_reply_needs_no_probe_at_a_broker_that_does_not_acknowledge()
+    public async Task A_reply_needs_no_probe_and_does_not_lift_the_bound_on_copies()
     {
         await using var producer = await StartAsync(static number => number == 4 ? ResponseCode.Success : ResponseCode.SlaveNotAvailable);
         for (var i = 0; i < 3; i++) await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(Message, Ct));
 
         Assert.Equal(SendStatus.Ok, (await SendAsync(producer, "reply")).Status);
+        Assert.Equal(0, _probes);
+
+        await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(Message, Ct));
+        Assert.Equal((5, 1), (_stored, _probes));
     }
 
     [Fact]
@@ -157,6 +162,8 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
 
         RemotingCommand Store(RemotingCommand request)
         {
+            var isProbe = request.ExtFields["f"] == $"{MessageSysFlag.TransactionRollback}";
+            if (isProbe) Interlocked.Increment(ref _probes);
             var answer = request.CreateResponse(codeOf(Interlocked.Increment(ref _stored)));
             answer.ExtFields["msgId"] = "7F00000100002A9F0000000000000000";
             answer.ExtFields["queueId"] = "0";
