@@ -68,9 +68,17 @@ internal static class ComputedValues
 
     /// <summary>Each object has the same values, such as a lifetime or a clock, so the getter depends on the time or the machine.</summary>
     private static bool AreConstant(List<FieldInfo> fields, object owner, JsonTypeInfo info) =>
-        fields.TrueForAll(static field => field.IsInitOnly)
+        fields.TrueForAll(MayBeConstant)
         && PayloadConstructors.TwinOf(owner, info) is { } twin
         && fields.TrueForAll(field => Equals(field.GetValue(owner), field.GetValue(twin)));
+
+    /// <summary>A number, date or text may come from the clock or the machine, which the twin shares and the sender doesn't.</summary>
+    private static bool MayBeConstant(FieldInfo field)
+    {
+        var isSetOnlyByConstructor = field.IsInitOnly && !field.IsDefined(typeof(CompilerGeneratedAttribute));
+        var isService = !field.FieldType.IsValueType && field.FieldType != typeof(string);
+        return isSetOnlyByConstructor && (isService || field.FieldType == typeof(TimeSpan));
+    }
 
     /// <summary>The order of a set differs between processes, and only scalars have a dependable <c>Equals</c>.</summary>
     private static bool HasSameItems(IEnumerable sent, IEnumerable? arrived)

@@ -67,6 +67,13 @@ public sealed class HiddenValueTests
     public void A_field_that_each_constructor_call_sets_anew_is_no_constant() =>
         Assert.Contains("can't set Ticket.Code", Assert.Throws<JsonException>(static () => RoundTrip(new Ticket())).Message);
 
+    [Theory]
+    [InlineData("""{"year":1999}""", "Year")]
+    [InlineData("""{"buyer":"ANN"}""", "Buyer")]
+    public void A_field_from_the_clock_or_from_an_initializer_is_no_constant(string body, string member) => Assert.Contains(
+        $"can't set Receipt.{member}",
+        Assert.Throws<JsonException>(() => Json.Deserialize<Receipt>(Encoding.UTF8.GetBytes(body))).Message);
+
     [Fact]
     public void A_refused_type_passes_where_it_is_computed_or_has_a_converter()
     {
@@ -224,6 +231,17 @@ public sealed class HiddenValueTests
         private readonly Guid _id = Guid.NewGuid();
 
         public string Code => _id.ToString("N");
+    }
+
+    private sealed class Receipt
+    {
+        private readonly DateTime _day = DateTime.Today;
+
+        public int Year => _day.Year;
+
+        public string Buyer => string.Concat(Names ?? []);
+
+        internal string[]? Names { get; init; }
     }
 
     private sealed record Wallet(string Text)
