@@ -156,6 +156,29 @@ public sealed class HandlerTests : SqliteSite
     }
 
     [Fact]
+    public async Task A_dead_letter_that_is_retried_after_its_commit_has_one_effect()
+    {
+        await Site.StartAsync(static builder => builder.AddRocketMQConsumer<Rejecter>("rocketmq", group: "billing", topic: "Orders"));
+        await SendAsync(1);
+        await Site.RocketMQ.WaitForMessagesAsync("%DLQ%billing", 1, cancellationToken: Ct);
+        var deliveries = 0;
+        await Site.StartAsync(builder =>
+        {
+            builder.Services.AddSingleton(new Script()).AddRocketMQInbox<ShopDb>();
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>(
+                "rocketmq", "review", "%DLQ%billing", "*", configureSettings: one => one.Use(async (call, next, token) =>
+                {
+                    var result = await next(call, token);
+                    return Interlocked.Increment(ref deliveries) == 1 ? ConsumeResult.RetryLater : result;
+                }));
+        });
+
+        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("%DLQ%billing", "review", Eventually.Limit, Ct));
+        Assert.Equal(2, deliveries);
+        Assert.Equal([1], await Site.ParcelsAsync());
+    }
+
+    [Fact]
     public async Task Unsaved_changes_fail_a_delivery_after_many_right_ones()
     {
         await StartAsync(new Script(static (db, call) =>
