@@ -34,8 +34,8 @@ internal static class DeadLetters
     public static bool IsTopic(string topic) => topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     /// <summary>
-    /// Tells one death of a message from another, and stays the same in the reader's retries. The message's id doesn't suffice: it can die
-    /// in several groups, and again after a resend.
+    /// Stays the same in the reader's retries, and when a group gives up on one stored message twice. The message's id doesn't suffice: it
+    /// can die in several groups, and again after a resend.
     /// </summary>
     public static string KeyOf(RocketMQReceivedMessage letter) =>
         $"{letter.MessageId} {letter.Topic} {letter.Property(MessageProperties.OriginMessageId) ?? letter.OffsetMessageId}";
