@@ -6,6 +6,8 @@
 set -euo pipefail
 
 allowed=(
+  # They record, or need Apache RocketMQ.
+  'due to explicit test filtering'
   # Apache RocketMQ, and the machine image that hosts it, come from the developer.
   'set ROCKETMQ_HOME'
   'set ROCKETASPIRE_TEST_IMAGE'

@@ -3,7 +3,7 @@
 # the workflow. The runtimes go to artifacts/systems. Wine and qemu change the machine, so the script installs them only as root with
 # apt-get. It keeps what is already there, and says what it can't install: the tests that need that part skip.
 #
-#   .ci/systems.sh [--no-qemu]
+#   .ci/systems.sh
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
@@ -102,5 +102,5 @@ report() {
 }
 
 report "Wine with .NET for Windows" install_wine
-[ "${1:-}" = --no-qemu ] || report "qemu with .NET for arm64" install_qemu
+report "qemu with .NET for arm64" install_qemu
 report actionlint lay_out lint "$actionlint"

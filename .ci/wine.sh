@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Builds test assemblies as Windows programs and runs them under Wine.
 #
-#   .ci/wine.sh [--sample] [--keep FOLDER] [--no-build] [PROJECT...] [-- ARGUMENT...]
+#   .ci/wine.sh [--keep FOLDER] [--no-build] [PROJECT...] [-- ARGUMENT...]
 #
 #   PROJECT        Store, RocketAspire.Store.Tests or the project's folder. Default: each assembly of a component that Wine can run.
-#   --sample       Tests of files and the store, which take a minute or two with their build.
 #   --keep FOLDER  Keeps the copy, its build and the logs there, so that the next run compiles only what changed.
 #   --no-build     Runs what the last run with the same --keep has built.
 #   ARGUMENT       Goes to each assembly, as in: -- -class '*ReadTests'
@@ -22,19 +21,12 @@ export LC_ALL=C.UTF-8
 
 # They start Aspire's control plane, and a restore on Linux brings only the one for Linux.
 needs_control_plane=(RocketAspire.AppHost.Tests)
-# What --sample runs: the tests that use files most.
-declare -A sampled=(
-  [RocketAspire.Platform.Tests]='SystemFilesTests'
-  [RocketAspire.Store.Tests]='*'
-)
 # Seconds for one assembly. Wine itself can hang, and then the assembly's own limit doesn't end it.
-# The tool's tests are the longest: they run each command against broken clusters, and wait for its timeouts.
-limit=3600
+limit=1800
 
-sample=false builds=true keep='' names=() arguments=()
+builds=true keep='' names=() arguments=()
 while [ $# != 0 ]; do
   case $1 in
-    --sample) sample=true ;;
     --keep) keep=${2:?--keep needs a folder} && shift ;;
     --no-build) builds=false ;;
     --) arguments=("${@:2}") && break ;;
@@ -46,12 +38,9 @@ done
 $builds || [ -n "$keep" ] || { echo "--no-build needs --keep with the folder of an earlier run." >&2 && exit 2; }
 
 cd "$root" || exit
-if [ ${#names[@]} = 0 ] && $sample; then
-  names=(Platform Store)
-elif [ ${#names[@]} = 0 ]; then
-  mapfile -t names < <(grep -L '<LongTests>true</LongTests>' {tests,samples}/*.Tests/*.csproj | cut -d / -f 2 |
+if [ ${#names[@]} = 0 ]; then
+  mapfile -t names < <(grep -oE '[A-Za-z.]+\.Tests\.csproj' RocketAspire.sln | sed 's/\.csproj$//' |
     grep -vxF "${needs_control_plane[@]/#/-e}")
-  names+=(Bench CommonBugs)
   echo "Left out, because they need Aspire's control plane for Windows: ${needs_control_plane[*]}"
 fi
 projects=()
@@ -115,7 +104,7 @@ TARGETS
   } >"$copy/wine.slnx"
   # Precompiled code would be for Linux. The build of the checkout runs the analyzers.
   (cd "$copy" && DOTNET_GCgen0size=4000000 dotnet build wine.slnx -v q -p:DefaultAppHostRuntimeIdentifier=win-x64 \
-    -p:ShouldUnsetParentConfigurationAndPlatform=false -p:ReadyToRunOnBuild=false -p:RunAnalyzers=false -p:Tests=Long \
+    -p:ShouldUnsetParentConfigurationAndPlatform=false -p:ReadyToRunOnBuild=false -p:RunAnalyzers=false \
     "-p:CustomAfterMicrosoftCommonTargets=$work/wine.targets")
 }
 
@@ -149,14 +138,10 @@ start_wine() {
 
 succeeded=0 failed=0 skipped=0
 run() {
-  local name=${1##*/} started=$SECONDS class classes folders left='' code total errors failures skips unrun
-  local log=$work/logs/$name chosen=(-noLogo -noColor -trait- Run=Manual)
-  if $sample; then
-    read -rd '' -a classes <<<"${sampled[$name]:-*}"
-    for class in "${classes[@]}"; do chosen+=(-class "$name.$class"); done
-  fi
+  local name=${1##*/} started=$SECONDS folders left='' code total errors failures skips unrun
+  local log=$work/logs/$name
   # In the background, because bash runs a trap only between commands and during `wait`.
-  (cd "$copy/$1/bin/Debug/net10.0" && exec timeout -k 10 "$limit" wine "$name.exe" "${chosen[@]}" "${arguments[@]}") \
+  (cd "$copy/$1/bin/Debug/net10.0" && exec timeout -k 10 "$limit" wine "$name.exe" -noLogo -noColor "${arguments[@]}") \
     </dev/null >"$log" 2>&1 &
   wait $!
   code=$?

@@ -23,7 +23,7 @@ jobs:
   readme:
     name: README's commands on ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 90
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -39,25 +39,12 @@ jobs:
         timeout-minutes: 20
         shell: bash
         run: .ci/apphost.sh
-      - name: Install the programs that the tests need
-        if: ${{ !cancelled() && runner.os == 'Linux' }}
-        run: sudo env "PATH=$PATH" .ci/install.sh --checkers
-      - name: Run the short and medium tests
+      - name: Run the component tests
         if: ${{ !cancelled() }}
-        shell: bash
-        run: |
-          dotnet test -p:Tests=Medium --max-parallel-test-modules 1 | tee "$RUNNER_TEMP/tests.log"
-          [ "$RUNNER_OS" != Linux ] || .ci/skips.sh "$RUNNER_TEMP/tests.log"
-      - name: Run the long tests of files, processes and sockets
-        if: ${{ !cancelled() }}
-        shell: bash
-        run: |
-          for name in Store Broker Client Hosting Tool Released; do
-            dotnet test -p:Tests=Long --project "tests/RocketAspire.$name.Tests" --filter-not-trait Run=Full
-          done
+        run: dotnet test
 
-  analyzers:
-    name: Format and analyzers
+  run:
+    name: Format, analyzers, component tests and journeys
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -67,11 +54,9 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           dotnet-version: 10.0.x
-      # The analyzers need the code that the build generates.
-      - name: Build
-        run: dotnet build
-      - name: Check the format and run the analyzers
-        run: RunAnalyzers=true dotnet format --no-restore --verify-no-changes
+      # Root installs the programs that the tests need, and creates their network namespaces.
+      - name: Run the checks and the tests
+        run: sudo --preserve-env env "PATH=$PATH" .ci/run
 
   environments:
     name: Aspire's packages for Docker and Kubernetes
@@ -85,7 +70,7 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - name: Publish and deploy with the manual's snippets
-        run: dotnet test -p:Tests=Manual --project tests/RocketAspire.AppHost.Long.Tests --explicit only --filter-class '*AspireEnvironmentsTests'
+        run: dotnet test --project tests/RocketAspire.AppHost.Long.Tests --explicit only --filter-class '*AspireEnvironmentsTests'
 
   apache:
     name: Scenarios on Apache RocketMQ ${{ matrix.release }}
@@ -111,7 +96,7 @@ jobs:
           docker cp "$container:/home/rocketmq/rocketmq-$RELEASE" "$RUNNER_TEMP/rocketmq"
           docker rm "$container"
       - name: Run the scenarios
-        run: dotnet test -p:Tests=Manual --project tests/RocketAspire.Scenarios.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only --filter-class '*OtherClusterTests'
+        run: dotnet test --project tests/RocketAspire.Scenarios.Long.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only --filter-method '*are_recorded'
       - name: Compare the results with the recorded ones
         if: ${{ !cancelled() }}
         run: git diff --exit-code -- tests/RocketAspire.Scenarios.Tests/results.md

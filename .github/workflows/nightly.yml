@@ -10,17 +10,17 @@ permissions:
 
 jobs:
   all:
-    name: All tests, part ${{ matrix.part }} with ${{ matrix.engine }}
+    name: Long tests with ${{ matrix.engine }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        part: [wine, short, containers, clusters, apphosts, components, systems]
-        engine: [docker]
         include:
-          - part: containers
-            engine: podman
+          - engine: docker
+            part: ''
+          - engine: podman
+            part: Containers
     env:
       PART: ${{ matrix.part }}
     steps:
@@ -42,4 +42,4 @@ jobs:
           sudo iptables --policy FORWARD ACCEPT
       # Root installs the programs that the tests need, and creates their network namespaces.
       - name: Run the tests
-        run: sudo --preserve-env env "PATH=$PATH" .ci/run --all "$PART"
+        run: sudo --preserve-env env "PATH=$PATH" .ci/run --all ${PART:+"$PART"}

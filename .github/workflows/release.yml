@@ -40,18 +40,11 @@ jobs:
           fi
       - name: Pack
         run: dotnet pack src -c Release -o "$RUNNER_TEMP/packages"
-      - name: Install the programs that the tests need
-        run: sudo env "PATH=$PATH" .ci/install.sh --checkers
-      - name: Run the short and medium tests, and those of the packages
-        shell: bash
+      # Root installs the programs that the tests need, and creates their network namespaces.
+      - name: Run the checks and the tests, with the long ones of packages and stored data
         run: |
-          dotnet tool restore
-          {
-            dotnet test -p:Tests=Medium --max-parallel-test-modules 1
-            dotnet test -p:Tests=Long --project tests/RocketAspire.Packages.Long.Tests
-            dotnet test -p:Tests=Long --project tests/RocketAspire.Released.Tests
-          } | tee "$RUNNER_TEMP/tests.log"
-          .ci/skips.sh "$RUNNER_TEMP/tests.log"
+          sudo --preserve-env env "PATH=$PATH" .ci/run
+          sudo --preserve-env env "PATH=$PATH" .ci/run --all Packages EarlierReleases
       - name: Attach the packages to a draft release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -18,6 +18,8 @@ switch (args)
         return 0;
     case ["test-server", .. var rest]:
         return await TestServerCommand.RunAsync(rest).ConfigureAwait(false);
+    case ["times"]:
+        return await PromisedTimes.CheckAsync().ConfigureAwait(false);
     // The child process of costs and growth.
     case ["metered", var folder, var nameServer]:
         await MeteredBroker.ServeAsync(folder, nameServer).ConfigureAwait(false);

@@ -5,7 +5,7 @@ namespace RocketAspire.Samples.CommonBugs;
 /// <summary>One test runs against a service with a bug, and against its cured version.</summary>
 public abstract class CommonBug
 {
-    private static readonly int CuredSeeds = int.Parse(
+    internal static readonly int CuredSeeds = int.Parse(
         Environment.GetEnvironmentVariable("CURED_SEEDS") ?? "16", CultureInfo.InvariantCulture);
 
     [Fact]

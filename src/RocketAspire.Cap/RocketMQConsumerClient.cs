@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Cap;
@@ -110,7 +111,7 @@ internal sealed class RocketMQConsumerClient(
 
     private async Task JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)
     {
-        var consumer = await JoinRetries.RunAsync(consumerGroup, AttemptAsync, Retries, TimeProvider.System, _logger, cancellationToken)
+        var consumer = await JoinRetries.RunAsync(consumerGroup, AttemptAsync, Retries, SystemClock.Current, _logger, cancellationToken)
             .ConfigureAwait(false);
         _consumers.Enqueue((consumerGroup, consumer));
 

@@ -55,6 +55,9 @@ public sealed class RocketMQClient : IAsyncDisposable
 
     internal ClientScope? Scope { get; } = ClientScope.Current;
 
+    /// <summary>For waits that must end also while <see cref="Time"/> stands still.</summary>
+    internal TimeProvider SystemTime { get; } = SystemClock.Current;
+
     internal ILoggerFactory LoggerFactory { get; }
 
     internal TopicRoutes Routes { get; }

@@ -1,3 +1,4 @@
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Remoting.Tls;
@@ -73,7 +74,7 @@ public sealed record RocketMQClientOptions
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;
 
     /// <summary>The clock for timeouts, intervals and timestamps. The default is <see cref="TimeProvider.System"/>.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = SystemClock.Current;
 
     /// <summary>Lets the command line reach nodes through forwarded ports; null: plain sockets.</summary>
     internal IPeerNetwork? Network { get; init; }

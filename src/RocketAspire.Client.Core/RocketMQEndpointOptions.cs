@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Remoting;
@@ -99,7 +100,7 @@ public abstract record RocketMQEndpointOptions
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;
 
     /// <summary>The clock for timeouts, intervals and timestamps. The default is <see cref="TimeProvider.System"/>.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = SystemClock.Current;
 
     /// <summary>
     /// The factory that creates the loggers. The default is that of the shared <see cref="Client"/>. Without either, nothing is logged.

@@ -89,6 +89,7 @@ internal sealed class ClusterStart
             // Also with a folder that is kept: the nodes end before the AppHost does.
             _ = Caretaker.Of(_app);
             OrderlyEnd.AddTo(_app);
+            ServicePorts.AddTo(_app);
         }
 
         _builder.WithAnnotation(_readiness).WithHealthCheck(OwnHealthChecks.KeyOf(_cluster));
@@ -126,7 +127,7 @@ internal sealed class ClusterStart
         var caretaker = services.GetRequiredService<Caretaker>();
         if (_isFirst) caretaker.Start(services);
 
-        // 4. Watch the nodes. The probes wait for the first node, and topics and groups for the first readiness.
+        // 4. Watch the nodes. The probes wait for the first node, and topics and groups until all nodes are ready.
         parts.Feed.Start();
         if (_plan.Problem is null)
         {

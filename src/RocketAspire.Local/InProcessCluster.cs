@@ -15,8 +15,11 @@ public sealed record InProcessOptions
 {
     public Func<string, ILoggerFactory> Logs { get; init; } = static _ => NullLoggerFactory.Instance;
 
-    /// <summary>The brokers' clock. Name servers keep the system's, so that a jump doesn't expire the brokers' registrations.</summary>
+    /// <summary>The brokers' clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>A jump of this clock expires the brokers' registrations.</summary>
+    public TimeProvider NameServerTime { get; init; } = TimeProvider.System;
 
     public Func<string, IStorageDevice> Device { get; init; } = static _ => new FileSystemDevice();
 

@@ -21,7 +21,7 @@ public sealed class InProcessNode : ILocalNode
     {
         (Name, Address) = (node.Name, node.Address);
         _start = async token => await EmbeddedNameServer
-            .StartAsync(Read(node, folder) with { Tls = options.Tls }, options.Logs(Name), TimeProvider.System, token)
+            .StartAsync(Read(node, folder) with { Tls = options.Tls }, options.Logs(Name), options.NameServerTime, token)
             .ConfigureAwait(false);
     }
 

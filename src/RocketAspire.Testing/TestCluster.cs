@@ -69,7 +69,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public TimeProvider Time => Shifted;
 
     /// <summary>The same clock with its offset.</summary>
-    public ShiftedTimeProvider Shifted { get; } = new(TimeProvider.System);
+    public ShiftedTimeProvider Shifted { get; } = new(SystemClock.Current);
 
     public ClusterFaults Faults { get; }
 

@@ -51,6 +51,9 @@ internal sealed record ToolHost
     /// <summary>The clock by which previews expire.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Replaces the short default timeouts of requests, which a busy machine can miss. <c>--timeout</c> wins over it.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
+
     /// <summary>Ends the command as Ctrl+C does.</summary>
     public CancellationToken Stop { get; init; }
 

@@ -1,6 +1,3 @@
-using Xunit.Sdk;
-using Xunit.v3;
-
-// Each test starts a cluster of processes: one at a time.
-[assembly: Parallelization(Mode = ParallelMode.None)]
+// Each test starts a cluster of processes: one at a time. Only the collection of those that mostly wait runs beside them.
+[assembly: CollectionBehavior(CollectionBehavior.CollectionPerAssembly)]
 [assembly: AssemblyFixture(typeof(RocketAspire.TestSupport.Consoles.SharedBrowser))]

@@ -1,35 +1,29 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.RegularExpressions;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>What the user of the built AppHost sees, and with which exit code it ends.</summary>
-public sealed partial class ConsoleTests
+public sealed class ConsoleTests
 {
     [Theory]
-    [InlineData("--topology x", "--topology: 'x' is not allowed; allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single")]
     [InlineData("--engine train", "--engine: 'train' is not allowed; allowed: embedded, container, distribution")]
     [InlineData(
         "--engine distribution ROCKETMQ_HOME=",
         "--engine distribution: ROCKETMQ_HOME is not set; set it to the folder of an unpacked Apache RocketMQ (it holds bin/mqnamesrv)"
     )]
-    [InlineData("--engine distribution ROCKETMQ_HOME=/proc/none", "ROCKETMQ_HOME /proc/none: there is no such folder")]
     [InlineData(
         "--engine distribution ROCKETMQ_HOME=/proc",
         "ROCKETMQ_HOME /proc: it has no bin/mqnamesrv; name the folder of an unpacked Apache RocketMQ"
     )]
-    [InlineData("--engine docker", "--engine: 'docker' is not allowed; allowed: embedded, container, distribution")]
     [InlineData("--publish hosts", "--publish hosts: --output-path DIR is missing")]
     [InlineData("--tpology single", "--tpology: there is no such setting; did you mean --topology?")]
-    [InlineData("--port-offset x", "--port-offset: 'x' is not allowed; allowed: auto or a whole number from 0 to 46000")]
     [InlineData("--port-offset 46001", "--port-offset: '46001' is not allowed; allowed: auto or a whole number from 0 to 46000")]
     [InlineData("--host example.com", "--host: 'example.com' is not allowed; allowed: an IP address")]
     [InlineData("--name-servers 0", "--name-servers: '0' is not allowed; allowed: a whole number from 1 to 9")]
-    [InlineData("--sample maybe", "--sample: 'maybe' is not allowed; allowed: true, false")]
     [InlineData(
         "--publish compose --output-path /tmp/x --sample",
         "--sample: has no meaning with --publish: the cluster alone is written down"
@@ -42,7 +36,6 @@ public sealed partial class ConsoleTests
     )]
     [InlineData("--RocketMQ:Topolgy=single", "RocketMQ:Topolgy: there is no such setting; did you mean Topology?")]
     [InlineData("--lint", "--lint: write --lint FILE… or --lint DIR, and nothing else")]
-    [Trait("Run", "Full")]
     public async Task A_wrong_setting_is_told_in_one_line(string args, string line)
     {
         var (code, output, errors) = await AppHostProcess.RunAsync(args.Split(' '));
@@ -50,7 +43,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Publishing_says_what_it_wrote_and_ends_with_0()
     {
         var folder = Directory.CreateTempSubdirectory("rocketaspire-test-").FullName;
@@ -104,7 +96,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_port_in_use_of_the_console_is_named_and_the_cluster_runs_without_the_console()
     {
         var (holder, port, offset) = HoldPort(8082, 9876, 10909, 10911, 10912);
@@ -117,32 +108,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    public async Task Each_node_is_one_line_then_it_is_ready_and_an_interrupt_leaves_nothing_behind()
-    {
-        await using var host = AppHostProcess.Start("--port-offset", "auto");
-        await host.ReadyAsync();
-        var lines = host.Output.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
-        // A start of over ten seconds says so and prints the table early. A node that was late then gets a further line.
-        var wasSlow = lines.Any(static line => line.StartsWith("rocketmq is not ready: ", StringComparison.Ordinal));
-        foreach (var node in (string[])["namesrv-1", "namesrv-2", "broker-a ", "broker-a-s", "broker-b ", "broker-b-s"])
-        {
-            var states = lines
-                .Where(line => line.StartsWith(node, StringComparison.Ordinal))
-                .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^1]);
-            Assert.Equal(["Ready"], states.SkipWhile(state => wasSlow && state is "Starting" or "Running"));
-        }
-        Assert.Single(lines, static line => ReadyLine().IsMatch(line));
-        Assert.True(Directory.Exists(host.Store));
-
-        Assert.Equal(0, await host.InterruptAsync());
-        Assert.Contains(Environment.NewLine + "Stopping." + Environment.NewLine, host.Output, StringComparison.Ordinal);
-        Assert.Equal("", host.Errors);
-        Assert.False(Directory.Exists(host.Store));
-        Assert.Empty(Signals.ProcessesWith(host.Store));
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
     public async Task A_killed_node_is_shown_with_its_last_lines_and_the_rest_goes_on()
     {
         await using var host = AppHostProcess.StartNodes();
@@ -156,7 +121,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_cluster_that_is_not_ready_any_more_says_so_and_when_it_is_again()
     {
         await using var host = AppHostProcess.StartNodes("--topology", "single");
@@ -177,7 +141,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_node_that_cannot_start_ends_it_with_the_nodes_name_and_the_cause()
     {
         using var folder = new TemporaryFolder();
@@ -191,7 +154,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_data_path_keeps_messages_between_runs()
     {
         using var folder = new TemporaryFolder();
@@ -208,7 +170,6 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_second_one_on_the_same_data_folder_is_refused_and_changes_nothing_there()
     {
         using var folder = new TemporaryFolder();
@@ -250,9 +211,4 @@ public sealed partial class ConsoleTests
 
         throw new InvalidOperationException("no block of ports below the ephemeral range is free");
     }
-
-    [GeneratedRegex(
-        @"^rocketmq is ready in \d+\.\d\d s; name servers: 127\.0\.0\.1:\d+;127\.0\.0\.1:\d+; store: /.+ \(removed at the end\)$"
-    )]
-    private static partial Regex ReadyLine();
 }

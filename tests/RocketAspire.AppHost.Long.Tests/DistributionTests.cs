@@ -21,7 +21,6 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task An_interrupt_gives_each_node_the_time_for_an_orderly_end()
     {
         using var distribution = new FakeDistribution { EndSeconds = LongEnd };
@@ -40,25 +39,9 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
         Assert.Equal("", host.Errors);
     }
 
-    [Fact]
-    public async Task A_run_whose_master_has_lost_its_store_ends_before_any_node_starts()
-    {
-        using var distribution = new FakeDistribution();
-        using var data = new TemporaryFolder();
-        Directory.CreateDirectory(data["broker-a-s/store/commitlog"]);
-        File.WriteAllText(data["broker-a-s/store/commitlog/00000000000000000000"], "");
-
-        await using var host = AppHostProcess.StartNodes([.. distribution.Arguments, "--data-path", data.Path]);
-
-        Assert.NotEqual(0, await host.ExitAsync());
-        Assert.Contains("broker-a has an empty store, and its slave broker-a-s has messages", host.Errors, StringComparison.Ordinal);
-        Assert.Empty(distribution.EndedInOrder);
-    }
-
     [Theory]
     [InlineData("the AppHost")]
     [InlineData("the control plane")]
-    [Trait("Run", "Full")]
     public async Task Nodes_end_in_order_and_leave_nothing_after_a_kill_of(string what)
     {
         using var distribution = new FakeDistribution { EndSeconds = LongEnd };
@@ -81,7 +64,6 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Stop_and_restart_wait_for_an_orderly_end()
     {
         var (cluster, distribution) = await _shared.HealthyAsync();

@@ -18,7 +18,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_cluster_that_is_not_ready_in_time_is_examined_and_what_fails_is_named()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("RocketMQ's shell scripts don't run on Windows");
@@ -39,7 +38,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_node_that_ends_at_its_start_is_told_with_what_of_this_machine_may_be_the_cause()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("RocketMQ's shell scripts don't run on Windows");
@@ -66,7 +64,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_cluster_that_runs_already_is_examined_by_its_name_servers_alone()
     {
         await using var host = AppHostProcess.StartNodes();

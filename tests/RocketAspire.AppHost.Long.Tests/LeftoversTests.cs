@@ -16,7 +16,7 @@ public sealed class LeftoversTests
 
     [Theory]
     [InlineData("the AppHost", "")]
-    [InlineData("the control plane's server", "start-apiserver", Traits = ["Run", "Full"])]
+    [InlineData("the control plane's server", "start-apiserver")]
     public async Task Nothing_stays_when_a_process_is_killed(string what, string command)
     {
         await using var host = AppHostProcess.Start(Cluster);
@@ -26,18 +26,6 @@ public sealed class LeftoversTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task Nothing_stays_when_the_control_planes_controllers_are_killed()
-    {
-        await using var host = AppHostProcess.Start(Cluster);
-        var (controllers, dashboard) = await MonitoredAsync(host);
-        Signals.Send(controllers, Signals.Kill);
-        await NothingStaysAsync("the control plane", host);
-        await Eventually.TrueAsync("the dashboard to end", () => !Signals.ProcessesWith(Dashboard).Contains(dashboard), Limit);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
     public async Task Nothing_stays_when_AppHost_and_control_plane_are_killed_together()
     {
         await using var host = AppHostProcess.Start(Cluster);
@@ -48,7 +36,6 @@ public sealed class LeftoversTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Nothing_stays_when_dotnet_run_is_killed()
     {
         await using var run = AppHostProcess.StartProgram(
@@ -66,7 +53,6 @@ public sealed class LeftoversTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Aspires_command_line_tool_starts_the_AppHost_and_stops_it_without_leftovers()
     {
         var root = Path.GetDirectoryName(Projects.RocketAspire_AppHost.ProjectPath)!;
@@ -105,7 +91,6 @@ public sealed class LeftoversTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Two_AppHosts_that_ask_for_random_ports_get_ready_side_by_side()
     {
         string[] args = ["--topology", "single", "--DcpPublisher:RandomizePorts=true"];

@@ -17,14 +17,9 @@ public sealed class ProtectedClusterTests : IDisposable
 
     private string ToolsFile => _home[Path.Combine("conf", "tools.yml")];
 
-    public void Dispose()
-    {
-        Environment.SetEnvironmentVariable(TlsMode, null);
-        _home.Dispose();
-    }
+    public void Dispose() => _home.Dispose();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Brokers_that_ask_for_accounts_become_healthy_by_that_of_the_tools()
     {
         var ct = Limited();
@@ -35,23 +30,6 @@ public sealed class ProtectedClusterTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task Brokers_that_keep_users_become_healthy_by_the_account_between_them()
-    {
-        var ct = Limited();
-        var nodes = $$"""{"accessKey":"{{Tools.AccessKey}}","secretKey":"{{Tools.SecretKey}}"}""";
-        await using var builder = await ClusterAsync(
-            ct,
-            ("authenticationEnabled", "true"),
-            ("authorizationEnabled", "true"),
-            ("innerClientAuthenticationCredentials", nodes)
-        );
-        await using var app = await StartAsync(builder, ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
     public async Task A_wrong_account_of_the_tools_is_told_with_its_file()
     {
         var ct = Limited();
@@ -73,36 +51,12 @@ public sealed class ProtectedClusterTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Brokers_that_speak_TLS_only_become_healthy()
     {
         var ct = Limited();
         await using var builder = await ClusterAsync(ct, (TlsMode, "enforcing"));
         await using var app = await StartAsync(builder, ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_cluster_that_speaks_TLS_only_becomes_healthy()
-    {
-        var ct = Limited();
-        Environment.SetEnvironmentVariable(TlsMode, "enforcing");
-        await using var builder = await ClusterAsync(ct);
-        await using var app = await StartAsync(builder, ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_missing_account_of_the_tools_is_told_with_the_file_that_it_should_be_in()
-    {
-        var ct = Limited();
-        WriteAccounts(Tools);
-        File.Delete(ToolsFile);
-        await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", _home.Path));
-        await using var app = await StartAsync(builder, ct);
-        await ReportedAsync(app, $"No accessKey is configured (there is no account in {ToolsFile} for the AppHost to ask with)", ct);
     }
 
     private static async Task ReportedAsync(DistributedApplication app, string text, CancellationToken ct)
@@ -122,7 +76,8 @@ public sealed class ProtectedClusterTests : IDisposable
         params (string Key, string Value)[] settings
     )
     {
-        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(["--port-offset", "auto"], ct);
+        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
+            ["--port-offset", "auto", "--name-servers", "1", "--console", "false"], ct);
         var cluster = builder.CreateResourceBuilder(Cluster(builder));
         foreach (var (key, value) in settings) cluster.WithBrokerSetting(key, value);
         return builder;

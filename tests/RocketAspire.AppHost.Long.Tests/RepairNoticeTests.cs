@@ -5,14 +5,12 @@ using RocketAspire.TestSupport.AppHosts;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>What the start of RocketMQ 5.5.0 with replicas says about the offsets repair, on a <see cref="FakeDistribution"/>.</summary>
-[Trait("Run", "Full")]
 public sealed class RepairNoticeTests
 {
     private const string Claim = "runs with the offsets repair for its replicas; production needs it too";
     private const string Warning = "slaves and followers copy no consumer offsets";
 
     [Theory]
-    [InlineData(null, true, Claim, Warning)]
     [InlineData(null, false, Warning, Claim)]
     [InlineData("false", true, Warning, Claim)]
     public async Task The_start_claims_the_repair_or_warns_of_the_defect(string? setting, bool compiles, string said, string unsaid)

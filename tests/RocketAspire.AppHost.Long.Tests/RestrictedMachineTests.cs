@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-[Trait("Run", "Long")]
 public sealed class RestrictedMachineTests : IDisposable
 {
     private static readonly string AppHost = Checkout.Program("RocketAspire.AppHost");

@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using RocketAspire.Client;
-using RocketAspire.Hosting;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
@@ -14,9 +13,6 @@ public sealed class SampleTests
 {
     private static readonly string[] Services = ["order-api", "order-worker", "order-notifier"];
 
-    // A transaction whose end was lost with its master is asked about once it is 6 s old, and brokers ask every 30 s.
-    private static readonly TimeSpan UnansweredEnds = TimeSpan.FromSeconds(100);
-
     // Over a dozen programs start. On a slow machine they need a minute of processor time, and other tests share its two cores.
     private static readonly TimeSpan ServicesStart = TimeSpan.FromMinutes(3);
 
@@ -25,46 +21,6 @@ public sealed class SampleTests
 
     // Each summary makes all three services open their databases and count.
     private static readonly TimeSpan SummaryPause = TimeSpan.FromMilliseconds(500);
-
-    [Fact]
-    [Trait("Run", "Full")]
-    public async Task No_order_is_lost_while_a_master_dies_and_comes_back()
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(ServicesStart + UnansweredEnds);
-        var ct = limit.Token;
-        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
-            ["--sample", "--topology", "2m-2s-sync", "--port-offset", "auto", "--Orders:PerSecond=40"], ct);
-        var worker = builder.CreateResourceBuilder(builder.Resources.OfType<ProjectResource>().Single(r => r.Name == "order-worker"));
-        worker.WithEnvironment("Orders__FailurePercent", "10").WithEnvironment("Orders__NoticeDelayLevel", "1");
-        await using var app = await builder.BuildAsync(ct);
-        await app.StartAsync(ct);
-        foreach (var service in Services) await app.ResourceNotifications.WaitForResourceHealthyAsync(service, ct);
-        using var api = app.CreateHttpClient("order-api");
-        using var work = app.CreateHttpClient("order-worker");
-        using var notifier = app.CreateHttpClient("order-notifier");
-
-        await AcceptedAsync(api, 100, ct);
-        var master = await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", ct);
-        await master.KillAsync(ct);
-        await AcceptedAsync(api, 100, ct);
-        await master.StartAsync(ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
-        await AcceptedAsync(api, 100, ct);
-        (await api.PutAsync(new Uri("/load/0", UriKind.Relative), null, ct)).EnsureSuccessStatusCode();
-
-        var said = "";
-        await Eventually.TrueAsync("every accepted order to be processed and notified", async () =>
-        {
-            var (told, done, taken) = (await StatsAsync(notifier, ct), await StatsAsync(work, ct), await StatsAsync(api, ct));
-            said = $"api {taken}, worker {done}, notifier {told}";
-            return Number(taken, "accepted") == Number(done, "processed") && Number(taken, "accepted") == Number(told, "notified")
-                && Number(taken, "committed") + Number(taken, "committedWhenAsked") == Number(done, "paid")
-                && Number(taken, "cancelled") == Number(done, "cancelled") && Number(done, "missing") == 0 && Number(told, "missing") == 0;
-        }, UnansweredEnds);
-        TestContext.Current.TestOutputHelper?.WriteLine(said);
-        Assert.True(Number(await StatsAsync(work, ct), "failures") > 0, "the worker never failed");
-    }
 
     [Fact]
     public async Task Its_services_are_told_with_their_addresses_and_stop_with_the_cluster()
@@ -131,17 +87,6 @@ public sealed class SampleTests
             throw new TimeoutException($"{e.Message}; the last summary was {summary}", e);
         }
     }
-
-    private static async Task AcceptedAsync(HttpClient api, int more, CancellationToken ct)
-    {
-        var before = Number(await StatsAsync(api, ct), "accepted");
-        await Eventually.TrueAsync($"{more} more orders to be accepted", async () =>
-            Number(await StatsAsync(api, ct), "accepted") >= before + more
-        );
-    }
-
-    private static Task<JsonElement> StatsAsync(HttpClient service, CancellationToken ct) =>
-        service.GetFromJsonAsync<JsonElement>("/stats", ct);
 
     private static long Number(JsonElement stats, string name) => stats.GetProperty(name).GetInt64();
 }

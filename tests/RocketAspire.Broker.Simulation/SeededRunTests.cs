@@ -7,13 +7,25 @@ namespace RocketAspire.Broker.Simulation;
 public sealed class SeededRunTests
 {
     [Theory]
-    [InlineData("Alone", 24, Traits = ["Run", "Full"])]
-    [InlineData("Slave", 12, Traits = ["Run", "Full"])]
-    [InlineData("DLedger", 12, Traits = ["Run", "Full"])]
-    [InlineData("Slave", 3)]
-    [InlineData("DLedger", 3)]
-    [Trait("Run", "Long")]
-    public async Task Brokers_keep_their_promises_under_faults(string topology, int episodes)
+    [InlineData("Slave", 1)]
+    [InlineData("DLedger", 1)]
+    public Task Brokers_keep_their_promises_under_faults(string topology, int episodes) => CheckAsync(topology, episodes);
+
+    [Fact]
+    public void The_same_seed_makes_the_same_steps() => Assert.Equal(Plan.Of(Topology.Slave, 7).Steps, Plan.Of(Topology.Slave, 7).Steps);
+
+    [Fact]
+    public async Task A_failure_is_shortened_to_the_steps_that_cause_it()
+    {
+        var steps = Plan.Of(Topology.Alone, 1).Steps;
+        Step[] causes = [steps[17], steps[80]];
+
+        var shortest = await Shrinker.ShrinkAsync(steps, fewer => Task.FromResult(causes.All(fewer.Contains)), static () => true);
+
+        Assert.Equal(causes, shortest);
+    }
+
+    internal static async Task CheckAsync(string topology, int episodes)
     {
         var (failures, deliveries) = (new List<string>(), 0L);
         var plans = Enumerable.Range(1, episodes).Select(seed => Plan.Of(Enum.Parse<Topology>(topology), seed));
@@ -28,19 +40,5 @@ public sealed class SeededRunTests
 
         Assert.True(failures.Count == 0, string.Join(Environment.NewLine, failures));
         Assert.InRange(deliveries, 20 * episodes, long.MaxValue);
-    }
-
-    [Fact]
-    public void The_same_seed_makes_the_same_steps() => Assert.Equal(Plan.Of(Topology.Slave, 7).Steps, Plan.Of(Topology.Slave, 7).Steps);
-
-    [Fact]
-    public async Task A_failure_is_shortened_to_the_steps_that_cause_it()
-    {
-        var steps = Plan.Of(Topology.Alone, 1).Steps;
-        Step[] causes = [steps[17], steps[80]];
-
-        var shortest = await Shrinker.ShrinkAsync(steps, fewer => Task.FromResult(causes.All(fewer.Contains)), static () => true);
-
-        Assert.Equal(causes, shortest);
     }
 }

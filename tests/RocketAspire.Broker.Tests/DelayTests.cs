@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -47,7 +46,6 @@ public sealed class DelayTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_was_due_while_the_broker_was_down_comes_at_its_start_and_nothing_comes_twice()
     {
         using var folder = new TemporaryFolder();
@@ -86,25 +84,15 @@ public sealed class DelayTests
     [InlineData("-1s", null)]
     public void Levels_are_read_from_their_setting(string text, long[]? expected) => Assert.Equal(expected, DelayLevels.Parse(text));
 
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
+    [Fact]
+    public async Task The_brokers_own_timer_delivers_a_delayed_message_to_its_topic_and_queue()
     {
-        [Fact]
-        public Task A_delayed_message_comes_in_its_own_topic_and_queue_when_it_is_due() =>
-            Promptly.WithinAsync("a delay of 300 ms", TimeSpan.FromMilliseconds(300 + 1000), DelayOneAsync);
-
-        private static async Task<TimeSpan> DelayOneAsync()
-        {
-            await using var broker = await TestBroker.StartAsync(static o => With(o, 300), time: TimeProvider.System);
-            var watch = Stopwatch.StartNew();
-            await broker.SentAsync("orders", "later", queueId: 1, properties: TestBroker.Properties(("DELAY", "1"), ("TAGS", "a")));
-            var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
-            var took = watch.Elapsed;
-            Assert.True(took.TotalMilliseconds >= 299, $"it came after {took.TotalMilliseconds:0} ms");
-            Assert.Equal("later", TestBroker.Text(record));
-            Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
-            Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
-            return took;
-        }
+        await using var broker = await TestBroker.StartAsync(static o => With(o, 300), time: TestClock.Current);
+        var sentAt = broker.NowMs;
+        await broker.SentAsync("orders", "later", queueId: 1, properties: TestBroker.Properties(("DELAY", "1"), ("TAGS", "a")));
+        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
+        Assert.InRange(record.StoreTimestamp, sentAt + 300, long.MaxValue);
+        Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
+        Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
     }
 }

@@ -101,12 +101,11 @@ public sealed class DeletedTopicTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task What_a_popping_group_still_had_to_try_again_goes_with_its_topic(bool v2)
     {
         await using var broker = await PopTests.StartAsync(options => options with { EnableRetryTopicV2 = v2 });
         await broker.SentAsync("orders", "old");
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1);
         var retry = PopTopics.Retry("orders", Group, v2);
         await broker.PassInvisibleTimeAsync();
         Assert.Single(await broker.PulledAsync(retry));

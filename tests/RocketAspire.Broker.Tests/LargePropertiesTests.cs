@@ -13,13 +13,12 @@ namespace RocketAspire.Broker.Tests;
 public sealed class LargePropertiesTests
 {
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_popped_message_with_the_largest_properties_comes_again_whole_with_its_batch()
     {
         await using var broker = await PopTests.StartAsync();
         var length = await SendLargestAsync(broker, "orders");
         await broker.SentAsync("orders", "small");
-        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Soon), 2);
+        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Brief), 2);
         await broker.PassInvisibleTimeAsync();
 
         var again = await broker.PoppedAsync(PopClient.PopHeader("orders"));
@@ -32,7 +31,6 @@ public sealed class LargePropertiesTests
     [Theory]
     [InlineData(1, "%RETRY%consumers")]
     [InlineData(-1, "%DLQ%consumers")]
-    [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_is_sent_back_whole(int delayLevel, string to)
     {
         await using var broker = await TestBroker.StartAsync();
@@ -74,7 +72,7 @@ public sealed class LargePropertiesTests
 
         await using var broker = await PopTests.StartAsync(
             folder: folder, options: static o => o with { Store = o.Store with { MaxMessageSizeBytes = 10 } });
-        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Soon), 2);
+        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Brief), 2);
         await broker.PassInvisibleTimeAsync();
 
         var again = await broker.PoppedAsync(PopClient.PopHeader("orders"));
@@ -83,7 +81,6 @@ public sealed class LargePropertiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_of_a_lite_topic_arrives_whole()
     {
         await using var broker = await LiteConsumer.StartBrokerAsync();
@@ -115,7 +112,6 @@ public sealed class LargePropertiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_largest_accepted_half_message_is_checked_and_arrives_whole()
     {
         await using var broker = await TestBroker.StartAsync();
@@ -150,13 +146,19 @@ public sealed class LargePropertiesTests
     /// <summary>Returns the length of the longest property that the broker accepts.</summary>
     private static async Task<int> SendLargestAsync(TestBroker broker, string topic, params (string, string)[] more)
     {
-        for (var length = MessageRecordCodec.MaxPropertiesBytes; ; length--)
+        for (var length = MessageRecordCodec.MaxPropertiesBytes; ;)
         {
             var header = TestBroker.Header(topic, 0, TestBroker.Properties([.. more, ("trace", new string('x', length))]));
             var response = await broker.SendAsync(header with { BornTimestamp = broker.NowMs }, "large"u8.ToArray());
             if (response.Code == ResponseCode.Success) return length;
             Assert.Equal(ResponseCode.MessageIllegal, response.Code);
             Assert.InRange(length, 32_200, MessageRecordCodec.MaxPropertiesBytes);
+            // A refusal that names size and limit saves hundreds of tries.
+            var words = response.Remark!.Split(' ');
+            length -= Array.IndexOf(words, "take") is > 0 and var at
+                && int.TryParse(words[at + 1], out var size) && int.TryParse(words[^1], out var limit)
+                ? size - limit
+                : 1;
         }
     }
 

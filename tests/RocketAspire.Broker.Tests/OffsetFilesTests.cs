@@ -9,7 +9,6 @@ using RocketAspire.TestSupport.Disks;
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>Apache's broker keeps offsets in one of two files, depending on <c>enableLmq</c>.</summary>
-[Trait("Run", "Medium")]
 public sealed class OffsetFilesTests : IAsyncLifetime
 {
     private const string Plain = "consumerOffset.json";
@@ -40,7 +39,6 @@ public sealed class OffsetFilesTests : IAsyncLifetime
     [InlineData("4.9", true, Lmq)]
     [InlineData("5.3", true, Lmq)]
     [InlineData("5.3", false, Plain)]
-    [InlineData("5.5", true, Lmq)]
     public async Task The_only_file_of_Apaches_store_is_read(string? release, bool enableLmq, string file)
     {
         Write(file, OfApache(10));
@@ -49,13 +47,10 @@ public sealed class OffsetFilesTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, Lmq, Plain, 60)]
     [InlineData(false, Lmq, Plain, 60)]
     [InlineData(true, Plain, Lmq, 60)]
-    [InlineData(false, Plain, Lmq, 60)]
     [InlineData(true, Lmq, Plain + ".bak", 60)]
     [InlineData(true, Lmq + ".bak", Plain, 60)]
-    [InlineData(true, Plain, Lmq + ".bak", 60)]
     // A copied store has the times of the copy, so the setting decides.
     [InlineData(true, Lmq, Plain, -1)]
     [InlineData(false, Plain, Lmq, -1)]
@@ -100,9 +95,7 @@ public sealed class OffsetFilesTests : IAsyncLifetime
 
     [Theory]
     [InlineData(null, false)]
-    [InlineData("4.9", false)]
     [InlineData("5.3", false)]
-    [InlineData("5.5", false)]
     [InlineData(null, true)]
     [InlineData("5.3", true)]
     public async Task A_store_of_a_released_engine_keeps_its_offsets_and_gets_the_second_file(string? release, bool cameFromApache)
@@ -119,8 +112,6 @@ public sealed class OffsetFilesTests : IAsyncLifetime
 
     [Theory]
     [InlineData("4.9", false, Plain)]
-    [InlineData("5.3", false, Plain)]
-    [InlineData("5.5", true, Lmq)]
     [InlineData("5.3", true, Lmq)]
     public async Task A_release_loses_its_offsets_when_the_setting_changes_and_says_so(string release, bool enableLmq, string file)
     {

@@ -86,50 +86,46 @@ public sealed class OffsetTests
         Assert.Equal("-1", (await broker.InvokeAsync(RequestCode.GetEarliestMsgStoretime, unknown)).ExtFields["timestamp"]);
     }
 
-    [Theory]
-    [InlineData(RequestCode.GetMaxOffset)]
-    [InlineData(RequestCode.GetMinOffset)]
-    [InlineData(RequestCode.GetEarliestMsgStoretime)]
-    [InlineData(RequestCode.SearchOffsetByTimestamp)]
-    [InlineData(RequestCode.QueryConsumerOffset)]
-    [InlineData(RequestCode.UpdateConsumerOffset)]
-    [InlineData(RequestCode.ViewMessageById)]
-    [InlineData(RequestCode.PullMessage)]
-    [InlineData(RequestCode.ConsumerSendMsgBack)]
-    [InlineData(RequestCode.GetConsumerListByGroup)]
-    [InlineData(RequestCode.UpdateAndCreateTopic)]
-    [InlineData(RequestCode.DeleteTopicInBroker)]
-    [InlineData(RequestCode.DeleteSubscriptiongroup)]
-    [InlineData(RequestCode.GetTopicConfig)]
-    [InlineData(RequestCode.GetSubscriptiongroupConfig)]
-    [InlineData(RequestCode.GetTopicStatsInfo)]
-    [InlineData(RequestCode.GetConsumeStats)]
-    [InlineData(RequestCode.GetConsumerConnectionList)]
-    [InlineData(RequestCode.GetProducerConnectionList)]
-    [Trait("Run", "Long")]
-    public async Task A_request_without_its_fields_is_told_which_one_is_missing(int code)
+    [Fact]
+    public async Task A_request_without_its_fields_is_told_which_one_is_missing()
     {
         await using var broker = await TestBroker.StartAsync();
-        var response = await broker.InvokeAsync(code);
-        Assert.Equal(ResponseCode.SystemError, response.Code);
-        Assert.Matches("^header field \\w+ is missing$", response.Remark);
+        int[] codes =
+        [
+            RequestCode.GetMaxOffset, RequestCode.GetMinOffset, RequestCode.GetEarliestMsgStoretime,
+            RequestCode.SearchOffsetByTimestamp, RequestCode.QueryConsumerOffset, RequestCode.UpdateConsumerOffset,
+            RequestCode.ViewMessageById, RequestCode.PullMessage, RequestCode.ConsumerSendMsgBack, RequestCode.GetConsumerListByGroup,
+            RequestCode.UpdateAndCreateTopic, RequestCode.DeleteTopicInBroker, RequestCode.DeleteSubscriptiongroup,
+            RequestCode.GetTopicConfig, RequestCode.GetSubscriptiongroupConfig, RequestCode.GetTopicStatsInfo,
+            RequestCode.GetConsumeStats, RequestCode.GetConsumerConnectionList, RequestCode.GetProducerConnectionList,
+        ];
+
+        foreach (var code in codes)
+        {
+            var response = await broker.InvokeAsync(code);
+            Assert.Equal(ResponseCode.SystemError, response.Code);
+            Assert.Matches("^header field \\w+ is missing$", response.Remark);
+        }
     }
 
-    [Theory]
-    [InlineData(RequestCode.HeartBeat)]
-    [InlineData(RequestCode.LockBatchMq)]
-    [InlineData(RequestCode.UnlockBatchMq)]
-    [InlineData(RequestCode.CheckClientConfig)]
-    [InlineData(RequestCode.UpdateAndCreateSubscriptiongroup)]
-    [InlineData(RequestCode.UpdateAndCreateSubscriptiongroupList)]
-    [InlineData(RequestCode.UpdateAndCreateTopicList)]
-    public async Task A_body_that_is_no_json_is_answered_and_the_connection_lives(int code)
+    [Fact]
+    public async Task A_body_that_is_no_json_is_answered_and_the_connection_lives()
     {
         await using var broker = await TestBroker.StartAsync();
-        var response = await broker.InvokeAsync(code, null, "{\"a\":"u8.ToArray());
-        Assert.Equal(ResponseCode.SystemError, response.Code);
-        Assert.Contains("not JSON", response.Remark, StringComparison.Ordinal);
-        await broker.SentAsync("orders", "x");
+        int[] codes =
+        [
+            RequestCode.HeartBeat, RequestCode.LockBatchMq, RequestCode.UnlockBatchMq, RequestCode.CheckClientConfig,
+            RequestCode.UpdateAndCreateSubscriptiongroup, RequestCode.UpdateAndCreateSubscriptiongroupList,
+            RequestCode.UpdateAndCreateTopicList,
+        ];
+
+        foreach (var code in codes)
+        {
+            var response = await broker.InvokeAsync(code, null, "{\"a\":"u8.ToArray());
+            Assert.Equal(ResponseCode.SystemError, response.Code);
+            Assert.Contains("not JSON", response.Remark, StringComparison.Ordinal);
+            await broker.SentAsync("orders", "x");
+        }
     }
 
     [Fact]

@@ -150,22 +150,8 @@ public sealed class QueryTests
     }
 
     /// <summary>Messages at 100 (two of them), 200 and 300 ms.</summary>
-    [Theory]
-    [InlineData(100, "LOWER", 0)]
-    [InlineData(100, "UPPER", 1)]
-    [InlineData(150, "LOWER", 2)]
-    [InlineData(150, "upper", 1)]
-    [InlineData(50, "LOWER", 0)]
-    [InlineData(50, "UPPER", 0)]
-    [InlineData(300, "LOWER", 3)]
-    [InlineData(301, "LOWER", 4)]
-    [InlineData(999, "UPPER", 3)]
-    [InlineData(100, null, 0)]
-    [InlineData(149, null, 2)]
-    [InlineData(151, null, 2)]
-    [InlineData(999, null, 4)]
-    [Trait("Run", "Long")]
-    public async Task A_time_is_found_by_the_boundary_that_is_asked_for(int ms, string? boundary, long expected)
+    [Fact]
+    public async Task A_time_is_found_by_the_boundary_that_is_asked_for()
     {
         await using var broker = await TestBroker.StartAsync();
         var start = broker.NowMs;
@@ -175,11 +161,20 @@ public sealed class QueryTests
             await broker.SentAsync("orders", $"{at}");
         }
 
-        var response = await broker.InvokeAsync(
-            RequestCode.SearchOffsetByTimestamp,
-            new SearchOffsetRequestHeader("orders", 0, start + ms, boundary).ToExtFields()
-        );
-        Assert.Equal($"{expected}", response.ExtFields["offset"]);
+        (int Ms, string? Boundary, long Expected)[] searches =
+        [
+            (100, "LOWER", 0), (100, "UPPER", 1), (150, "LOWER", 2), (150, "upper", 1), (50, "LOWER", 0), (50, "UPPER", 0),
+            (300, "LOWER", 3), (301, "LOWER", 4), (999, "UPPER", 3), (100, null, 0), (149, null, 2), (151, null, 2), (999, null, 4),
+        ];
+
+        foreach (var (ms, boundary, expected) in searches)
+        {
+            var response = await broker.InvokeAsync(
+                RequestCode.SearchOffsetByTimestamp,
+                new SearchOffsetRequestHeader("orders", 0, start + ms, boundary).ToExtFields()
+            );
+            Assert.Equal($"{expected}", response.ExtFields["offset"]);
+        }
     }
 
     private static Task<RemotingCommand> AskAsync(TestBroker broker, QueryMessageRequestHeader header) =>

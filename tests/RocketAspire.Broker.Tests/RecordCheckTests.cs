@@ -16,7 +16,6 @@ public sealed class RecordCheckTests
     [InlineData(1, "__LITE_TOPIC", "a$b", 1, 0, "other characters")]
     [InlineData(1, "__LITE_TOPIC", "n", 65, 0, "more than 64 characters")]
     [InlineData(1, "colour", "red", 1, MessageSysFlag.TransactionPrepared, "lacks the property TRAN_MSG")]
-    [Trait("Run", "Long")]
     public async Task An_illegal_message_gets_the_same_answer_alone_and_in_a_batch(
         int bodyBytes, string name, string value, int repeats, int sysFlag, string reason)
     {

@@ -19,7 +19,6 @@ public sealed class RecoveryTests
     [InlineData("")]
     [InlineData("config")]
     [InlineData("commitlog")]
-    [Trait("Run", "Long")]
     public async Task A_master_starts_on_a_full_disk_serves_pulls_and_takes_messages_when_there_is_room(string volume)
     {
         await using (var first = await StartAsync(_device)) await first.SentAsync("orders", "old", properties: Key("old"));

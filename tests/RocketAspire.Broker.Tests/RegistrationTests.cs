@@ -122,7 +122,7 @@ public sealed class RegistrationTests
     }
 
     private static Task<EmbeddedNameServer> NameServerAsync(int port = 0) => EmbeddedNameServer.StartAsync(
-        new NameServerOptions { Listen = [new IPEndPoint(IPAddress.Loopback, port)] }, NullLoggerFactory.Instance, TimeProvider.System, Ct);
+        new NameServerOptions { Listen = [new IPEndPoint(IPAddress.Loopback, port)] }, NullLoggerFactory.Instance, TestClock.Current, Ct);
 
     private static async Task<ClusterInfo> ClusterAsync(Remoting.RemotingClient client, string address) =>
         ClusterInfo.Decode(

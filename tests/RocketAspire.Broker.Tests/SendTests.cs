@@ -144,18 +144,19 @@ public sealed class SendTests
         Assert.InRange(int.Parse(response.ExtFields["queueId"]!), 0, 3);
     }
 
-    [Theory]
-    [InlineData("with space", ResponseCode.InvalidParameter)]
-    [InlineData("", ResponseCode.InvalidParameter)]
-    [InlineData("SELF_TEST_TOPIC", ResponseCode.NoPermission)]
-    [InlineData("SCHEDULE_TOPIC_XXXX", ResponseCode.NoPermission)]
-    [InlineData("RMQ_SYS_TRANS_HALF_TOPIC", ResponseCode.NoPermission)]
-    [InlineData("RMQ_SYS_ROCKETASPIRE_TERM", ResponseCode.NoPermission)]
-    [InlineData("RMQ_SYS_ROCKETASPIRE_META", ResponseCode.NoPermission)]
-    public async Task Topics_that_may_not_be_sent_to_are_refused(string topic, int code)
+    [Fact]
+    public async Task Topics_that_may_not_be_sent_to_are_refused()
     {
         await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(code, (await broker.SendAsync(topic, "x")).Code);
+        (string Topic, int Code)[] refusals =
+        [
+            ("with space", ResponseCode.InvalidParameter), ("", ResponseCode.InvalidParameter),
+            ("SELF_TEST_TOPIC", ResponseCode.NoPermission), ("SCHEDULE_TOPIC_XXXX", ResponseCode.NoPermission),
+            ("RMQ_SYS_TRANS_HALF_TOPIC", ResponseCode.NoPermission), ("RMQ_SYS_ROCKETASPIRE_TERM", ResponseCode.NoPermission),
+            ("RMQ_SYS_ROCKETASPIRE_META", ResponseCode.NoPermission),
+        ];
+
+        foreach (var (topic, code) in refusals) Assert.Equal(code, (await broker.SendAsync(topic, "x")).Code);
     }
 
     [Fact]

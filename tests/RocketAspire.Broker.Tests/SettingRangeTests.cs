@@ -15,7 +15,6 @@ public sealed class SettingRangeTests
     [InlineData("flushIntervalCommitLog", 0, 1)]
     [InlineData("popFromRetryProbability", 101, 100)]
     [InlineData("accessMessageInMemoryMaxRatio", 0, 1)]
-    [Trait("Run", "Long")]
     public async Task A_broker_runs_with_a_number_beyond_its_range_that_Apache_takes(string name, int written, int used)
     {
         var line = FormattableString.Invariant($"{name}={written}");

@@ -12,27 +12,14 @@ public sealed class SettingsFileStartTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task A_name_server_listens_on_the_port_behind_a_byte_order_mark()
-    {
-        using var folder = new TemporaryFolder();
-        var port = FreePorts.Next();
-        File.WriteAllText(folder["namesrv.conf"], $"listenPort={port}\n", new UTF8Encoding(encoderShouldEmitUTF8Identifier: true));
-        using var process = Start("namesrv", "-c", folder["namesrv.conf"]);
-        await SaysAsync(process, $"address 127.0.0.1:{port}");
-    }
-
     [Theory]
-    [InlineData("broker", "diskMaxUsedSpaceRatio=99", "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95")]
-    [InlineData("broker", "metricsExporterType=LOG", "metricsExporterType: LOG has no effect here")]
-    [InlineData("namesrv", "scanNotActiveBrokerInterval=9999999999", "the node uses 2147483647")]
-    [Trait("Run", "Long")]
-    public async Task A_node_starts_with_a_value_that_Apache_takes_and_says_what_it_uses(string node, string line, string said)
+    [InlineData("diskMaxUsedSpaceRatio=99", "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95")]
+    [InlineData("metricsExporterType=LOG", "metricsExporterType: LOG has no effect here")]
+    public async Task A_node_starts_with_a_value_that_Apache_takes_and_says_what_it_uses(string line, string said)
     {
         using var folder = new TemporaryFolder();
-        var own = node == "broker" ? "brokerIP1=127.0.0.1\nstorePathRootDir=store" : "kvConfigPath=kv.json";
-        File.WriteAllText(folder["node.conf"], $"{line}\nlistenPort=+{FreePorts.Next()}\n{own}\n");
-        using var process = Start(folder.Path, [node, "-c", "node.conf"]);
+        File.WriteAllText(folder["node.conf"], $"{line}\nlistenPort=+{FreePorts.Next()}\nbrokerIP1=127.0.0.1\nstorePathRootDir=store\n");
+        using var process = Start(folder.Path, ["broker", "-c", "node.conf"]);
         await SaysAsync(process, said);
         await SaysAsync(process, "boot success");
     }
@@ -49,7 +36,6 @@ public sealed class SettingsFileStartTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_setting_changed_at_run_time_comes_into_the_file_of_a_relative_path()
     {
         using var folder = new TemporaryFolder();
@@ -72,7 +58,6 @@ public sealed class SettingsFileStartTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Messages_stay_where_they_were_when_a_path_is_read_another_way_now()
     {
         using var folder = new TemporaryFolder();

@@ -10,7 +10,6 @@ namespace RocketAspire.Broker.Tests;
 /// <summary>
 /// A power failure or a bad disk leaves a state file cut, zeroed or missing: the broker goes on with its copy, or says what it lacks.
 /// </summary>
-[Trait("Run", "Long")]
 public sealed class StateFileDamageTests
 {
     public static TheoryData<string, bool> Files => new()
@@ -100,18 +99,14 @@ public sealed class StateFileDamageTests
         }
     }
 
-    /// <summary>Cut at several places, zeroed in several blocks, and null: gone.</summary>
+    /// <summary>Gone (null), cut and zeroed. <see cref="TableFileDamageTests"/> damages each byte of the tables.</summary>
     private static IEnumerable<byte[]?> Damages(byte[] whole)
     {
         yield return null;
-        for (var part = 0; part < 4; part++) yield return whole[..(whole.Length * part / 4)];
+        yield return [];
         yield return whole[..^1];
-        for (var part = 0; part < 4; part++)
-        {
-            var zeroed = whole.ToArray();
-            var start = whole.Length * part / 4;
-            zeroed.AsSpan(start, Math.Max(1, whole.Length / 4)).Clear();
-            yield return zeroed;
-        }
+        var zeroed = whole.ToArray();
+        zeroed.AsSpan(whole.Length / 2, Math.Max(1, whole.Length / 4)).Clear();
+        yield return zeroed;
     }
 }

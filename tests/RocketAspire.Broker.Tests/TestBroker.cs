@@ -11,7 +11,7 @@ using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
-using Xunit.v3;
+using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests;
 
@@ -58,16 +58,12 @@ internal sealed class TestBroker : IAsyncDisposable
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    /// <param name="time">
-    /// A <see cref="ManualTimeProvider"/> also holds the timers. Any other clock is real time, which needs <see cref="AloneInTheProcess"/>.
-    /// </param>
+    /// <param name="time">A <see cref="ManualTimeProvider"/> also holds the timers. On the <see cref="TestClock"/>, the date moves too.</param>
     public static async Task<TestBroker> StartAsync(
         Func<BrokerOptions, BrokerOptions>? change = null, TemporaryFolder? folder = null, IStorageDevice? device = null,
             TimeProvider? time = null, ILoggerFactory? loggerFactory = null)
     {
-        var clock = MessageClock.OfTest;
-        if (time is not (null or ManualTimeProvider)) RequireAlone();
-        time ??= clock;
+        time ??= MessageClock.OfTest;
         var own = folder is null ? new TemporaryFolder() : null;
         var port = FreePorts.Next();
         var options = new BrokerOptions
@@ -81,7 +77,7 @@ internal sealed class TestBroker : IAsyncDisposable
         try
         {
             var node = await EmbeddedBroker.StartAsync(
-                options, loggerFactory ?? NullLoggerFactory.Instance, time, device ?? new FileSystemDevice(), Ct);
+                options, loggerFactory ?? NullLoggerFactory.Instance, time, device ?? new UnsyncedDevice(), Ct);
             return new TestBroker(node, own, time);
         }
         catch
@@ -272,12 +268,6 @@ internal sealed class TestBroker : IAsyncDisposable
     private static bool IsWrite(int code) => code
         is RequestCode.SendMessage or RequestCode.SendMessageV2 or RequestCode.SendBatchMessage or RequestCode.ConsumerSendMsgBack
         or RequestCode.EndTransaction or RequestCode.RecallMessage or RequestCode.DeleteTopicInBroker;
-
-    private static void RequireAlone()
-    {
-        if (TestContext.Current.TestCollection is IXunitTestCollection { DisableParallelization: true }) return;
-        throw new InvalidOperationException("A test on real time must run alone. Give its class [Collection<AloneInTheProcess>].");
-    }
 
     private void RequireOwner()
     {

@@ -17,14 +17,6 @@ public sealed class TestBrokerTests
     }
 
     [Fact]
-    public async Task Real_time_is_refused_beside_other_tests()
-    {
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(static () => TestBroker.StartAsync(time: TimeProvider.System));
-
-        Assert.Contains("must run alone", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_broker_can_be_neither_started_nor_used_outside_of_a_test()
     {
         await using var broker = await TestBroker.StartAsync();

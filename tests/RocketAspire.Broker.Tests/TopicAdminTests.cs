@@ -39,26 +39,25 @@ public sealed class TopicAdminTests
         Assert.Equal((0, "new"), (pulled.QueueOffset, System.Text.Encoding.UTF8.GetString(pulled.Body.Span)));
     }
 
-    [Theory]
-    [InlineData("TBW102")]
-    [InlineData("SCHEDULE_TOPIC_XXXX")]
-    [InlineData("DefaultCluster")]
-    [InlineData("broker-a")]
-    [InlineData("rmq_sys_thing")]
-    [InlineData("RMQ_SYS_ROCKETASPIRE_META")]
-    [InlineData("RMQ_SYS_ROCKETASPIRE_DELETION")]
-    [InlineData("not allowed")]
-    [InlineData("")]
-    [Trait("Run", "Long")]
-    public async Task System_topics_and_impossible_names_are_neither_created_nor_deleted(string topic)
+    [Fact]
+    public async Task System_topics_and_impossible_names_are_neither_created_nor_deleted()
     {
         await using var broker = await TestBroker.StartAsync();
-        var create = new CreateTopicRequestHeader { Topic = topic }.ToExtFields();
-        Assert.Equal(ResponseCode.InvalidParameter, (await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
-        Assert.Equal(
-            ResponseCode.InvalidParameter,
-            (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields())).Code
-        );
+        string[] topics =
+        [
+            "TBW102", "SCHEDULE_TOPIC_XXXX", "DefaultCluster", "broker-a", "rmq_sys_thing", "RMQ_SYS_ROCKETASPIRE_META",
+            "RMQ_SYS_ROCKETASPIRE_DELETION", "not allowed", "",
+        ];
+
+        foreach (var topic in topics)
+        {
+            var create = new CreateTopicRequestHeader { Topic = topic }.ToExtFields();
+            Assert.Equal(ResponseCode.InvalidParameter, (await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
+            Assert.Equal(
+                ResponseCode.InvalidParameter,
+                (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields())).Code
+            );
+        }
     }
 
     [Theory]
@@ -94,21 +93,26 @@ public sealed class TopicAdminTests
     }
 
     /// <summary>The words are AttributeParser's and AttributeUtil's of 5.3.1; newer releases know more kinds.</summary>
-    [Theory]
-    [InlineData("message.type=FIFO", "add/alter attribute format is wrong: message.type")]
-    [InlineData("message.type", "delete attribute format is wrong: message.type")]
-    [InlineData("-message.type", "only add attribute is supported while creating topic. key: message.type")]
-    [InlineData("+message.type=ODD", "value is not in set: [UNSPECIFIED, NORMAL, FIFO, DELAY, TRANSACTION, MIXED, PRIORITY, LITE]")]
-    [InlineData("+color=red", "unsupported key: color")]
-    [InlineData("+reserve.time=-2", "value is not in range(-1, 9223372036854775807)")]
-    [InlineData("+message.type=MIXED", "message.type MIXED is not supported by this broker without enableMixedMessageType=true")]
-    [InlineData("+queue.type=BatchCQ", "queue.type BatchCQ is not supported by this broker")]
-    [Trait("Run", "Long")]
-    public async Task Wrong_attributes_are_refused_with_Apaches_words(string attributes, string remark)
+    [Fact]
+    public async Task Wrong_attributes_are_refused_with_Apaches_words()
     {
         await using var broker = await TestBroker.StartAsync();
-        Assert.Equal((ResponseCode.SystemError, remark), await AttributesAsync(broker, attributes));
-        Assert.Null(broker.Node.Tables.Topics.Find("orders"));
+        (string Attributes, string Remark)[] refusals =
+        [
+            ("message.type=FIFO", "add/alter attribute format is wrong: message.type"),
+            ("message.type", "delete attribute format is wrong: message.type"),
+            ("-message.type", "only add attribute is supported while creating topic. key: message.type"),
+            ("+message.type=ODD", "value is not in set: [UNSPECIFIED, NORMAL, FIFO, DELAY, TRANSACTION, MIXED, PRIORITY, LITE]"),
+            ("+color=red", "unsupported key: color"), ("+reserve.time=-2", "value is not in range(-1, 9223372036854775807)"),
+            ("+message.type=MIXED", "message.type MIXED is not supported by this broker without enableMixedMessageType=true"),
+            ("+queue.type=BatchCQ", "queue.type BatchCQ is not supported by this broker"),
+        ];
+
+        foreach (var (attributes, remark) in refusals)
+        {
+            Assert.Equal((ResponseCode.SystemError, remark), await AttributesAsync(broker, attributes));
+            Assert.Null(broker.Node.Tables.Topics.Find("orders"));
+        }
     }
 
     [Fact]

@@ -15,7 +15,6 @@ public sealed class WaitingMessageTests
     [InlineData("DELAY", "2", true)]
     [InlineData("TIMER_DELAY_SEC", "5", false)]
     [InlineData("TIMER_DELAY_SEC", "5", true)]
-    [Trait("Run", "Long")]
     public async Task A_message_that_waited_for_a_deleted_topic_does_not_arrive_in_a_new_one(string name, string value, bool restarts)
     {
         using var folder = new TemporaryFolder();

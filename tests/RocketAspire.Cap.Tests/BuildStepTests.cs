@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Tests;
 
-[Collection<AloneInTheProcess>]
+[TestClass(DisableParallelization = true)]
 public sealed class BuildStepTests
 {
     [Theory]

@@ -11,7 +11,6 @@ namespace RocketAspire.Cap.Tests;
 public sealed class ChaosTests
 {
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_subscriber_gets_each_event_and_some_of_them_twice()
     {
         var options = new RocketMQChaosOptions { Seeds = 3, Faults = RocketMQFaults.Redelivery | RocketMQFaults.Reordering };
@@ -46,7 +45,6 @@ public sealed class ChaosTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public Task An_event_that_is_lost_without_an_acknowledgement_is_sent_again(bool throws) => RocketMQChaos.RunAsync(
         new() { Seeds = 1, Faults = RocketMQFaults.UnacknowledgedSend }, async run =>
         {

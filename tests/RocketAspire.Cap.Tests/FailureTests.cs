@@ -90,7 +90,6 @@ public sealed class FailureTests
     [InlineData(false, false)]
     [InlineData(true, true)]
     [InlineData(false, true)]
-    [Trait("Run", "Long")]
     public async Task The_events_of_a_key_keep_their_order_when_an_application_stops_within_a_handler(bool obeysCancellation, bool orderly)
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
@@ -118,7 +117,6 @@ public sealed class FailureTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Without_a_reachable_broker_a_subscriber_is_unhealthy_and_a_publisher_degraded()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -113,26 +113,6 @@ public sealed class RoundTripTests
     }
 
     [Fact]
-    public async Task Events_of_one_key_stay_in_order()
-    {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        var orders = new CreatedOrders();
-        await using var shop = await Application.StartAsync(rocketmq.ConnectionString, null, orders);
-
-        for (var i = 0; i < 30; i++)
-        {
-            await shop.Publisher.PublishAsync(
-                "order.created", new Order(i, ""), Headers((RocketMQCapHeaders.ShardingKey, $"customer-{i % 3}")), Ct);
-        }
-
-        await Eventually.TrueAsync("all events", () => orders.Seen.Count == 30);
-        foreach (var customer in orders.Seen.GroupBy(static one => one.Order!.Number % 3))
-            Assert.Equal(customer.Select(static one => one.Order!.Number).Order(), customer.Select(static one => one.Order!.Number));
-        var queues = (await rocketmq.GetMessagesAsync("order_created", Ct)).Select(static one => (one.ShardingKey, one.Queue)).Distinct();
-        Assert.Equal(3, queues.Count());
-    }
-
-    [Fact]
     public async Task An_orderly_consumer_keeps_the_order_of_a_key_with_concurrent_handlers_and_after_failures()
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

@@ -77,7 +77,7 @@ public sealed class AssignmentTests
 
         await consumer.DisposeAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.Limit, Ct));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.SoonAsync());
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class AssignmentTests
         await Eventually.TrueAsync("its queues", () => events.Count == 2);
 
         broker.Content.Join("consumers", "another");
-        await entered.Task.WaitAsync(Eventually.Limit, Ct);
+        await entered.Task.SoonAsync();
         var rounds = broker.Count(RequestCode.GetConsumerListByGroup);
         await Eventually.TrueAsync("further rebalances", () => broker.Count(RequestCode.GetConsumerListByGroup) > rounds + 4);
         Assert.DoesNotContain("unlocked", events);

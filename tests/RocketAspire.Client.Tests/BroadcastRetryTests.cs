@@ -47,7 +47,7 @@ public sealed class BroadcastRetryTests
     [Fact]
     public async Task A_message_that_keeps_failing_holds_up_no_later_one()
     {
-        const int Later = 5000;
+        const int Later = 2500; // More than PrefetchSpan.
         await using var cluster = await EmbeddedCluster.StartAsync();
         var options = await BroadcastAsync(cluster, messages: 1 + Later);
         var received = new Received();
@@ -82,7 +82,8 @@ public sealed class BroadcastRetryTests
     {
         var topic = await cluster.TopicAsync(queues: 1);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = 0; i < messages; i++) await producer.SendAsync(topic, i, Ct);
+        foreach (var batch in Enumerable.Range(0, messages).Select(i => RocketMQMessage.Of(topic, i)).Chunk(500))
+            await producer.SendBatchAsync(batch, Ct);
         return cluster.Consumer(topic) with { MessageModel = MessageModel.Broadcasting, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
     }
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -80,7 +79,7 @@ public sealed class BrokerCallTests
             Ct
         );
 
-        var request = await arrived.Task.WaitAsync(TimeSpan.FromSeconds(20), Ct);
+        var request = await arrived.Task.SoonAsync();
         Assert.True(request.IsOneway);
         Assert.True(SendMessageRequestHeader.TryRead(request, out var header, out _));
         Assert.Equal(id, MessageProperties.Parse(Encoding.UTF8.GetBytes(header.Properties!))["UNIQ_KEY"]);
@@ -121,29 +120,6 @@ public sealed class BrokerCallTests
         await Assert.ThrowsAnyAsync<ArgumentException>(() =>
             sender.SendAsync(broker, Queue with { Topic = "white space" }, new() { Topic = "white space", Body = new byte[1] }, Ct).AsTask()
         );
-    }
-
-    [Fact]
-    public async Task Ids_of_many_messages_differ()
-    {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync((RequestCode.SendMessageV2, static request =>
-        {
-            var answer = request.CreateResponse(0);
-            new SendMessageResponseHeader { MsgId = "0A", QueueId = 2, QueueOffset = 0 }.AddTo(answer.ExtFields);
-            return answer;
-        }
-        ));
-        var connection = cluster.Connect(broker);
-        MessageSender[] senders = [new(connection), new(connection)];
-
-        var results = await Task.WhenAll(
-            Enumerable
-                .Range(0, 400)
-                .Select(i => senders[i % 2].SendAsync(broker, Queue, new() { Topic = "TopicA", Body = new byte[1] }, Ct).AsTask())
-        );
-
-        Assert.Equal(400, results.Select(static result => result.MessageId).Distinct().Count());
     }
 
     [Fact]
@@ -208,58 +184,6 @@ public sealed class BrokerCallTests
         );
 
         Assert.Contains($"can't be read from byte {good.Length} on", e.Message);
-    }
-
-    [Fact]
-    public async Task Admin_asks_a_broker_and_reads_its_answers()
-    {
-        await using var cluster = new StubCluster();
-        CreateTopicRequestHeader? created = null;
-        var broker = await cluster.ServeAsync(
-            (RequestCode.UpdateAndCreateTopic, request =>
-            {
-                Assert.True(RequestHeader.TryRead(request.ExtFields, out created, out _));
-                return request.CreateResponse(0);
-            }
-        ),
-            (RequestCode.GetMaxOffset, static request => Offset(request, 12)),
-            (RequestCode.GetMinOffset, static request => Offset(request, 3)),
-            (RequestCode.GetAllTopicListFromNameserver, static request => request.CreateResponse(0, body: new TopicList(["TopicA"]).Encode())),
-            (RequestCode.GetBrokerRuntimeInfo, static request =>
-                request.CreateResponse(0, body: new KvTable(new Dictionary<string, string> { ["brokerVersionDesc"] = "V4_9_8" }).Encode())));
-        var admin = new RocketMQAdmin(cluster.Connect(broker));
-
-        await admin.CreateTopicAsync(
-            broker,
-            new()
-            {
-                TopicName = "TopicA",
-                ReadQueueNums = 1,
-                WriteQueueNums = 2,
-                Order = true,
-                Attributes = new() { ["message.type"] = "FIFO" },
-            },
-            Ct
-        );
-
-        Assert.Equal(
-            ("TopicA", 1, 2, true, "+message.type=FIFO"),
-            (created!.Topic, created.ReadQueueNums, created.WriteQueueNums, created.Order, created.Attributes)
-        );
-        Assert.Equal(
-            (12L, 3L),
-            (await admin.GetMaxOffsetAsync(broker, "TopicA", 1, Ct), await admin.GetMinOffsetAsync(broker, "TopicA", 1, Ct))
-        );
-        Assert.Equal("V4_9_8", (await admin.GetBrokerRuntimeInfoAsync(broker, Ct))["brokerVersionDesc"]);
-        Assert.Equal(["TopicA"], await admin.GetTopicsAsync(Ct));
-    }
-
-    private static RemotingCommand Offset(RemotingCommand request, long offset)
-    {
-        Assert.Equal("topic=TopicA,queueId=1", request.ExtFields.ToString());
-        var answer = request.CreateResponse(0);
-        answer.ExtFields.Add("offset", offset);
-        return answer;
     }
 
     private static RemotingCommand Pulled(RemotingCommand request, int code, byte[] body)

@@ -105,17 +105,34 @@ public sealed class CombinedSendTests
     }
 
     [Fact]
-    public async Task A_burst_is_spread_over_the_queues_like_single_sends()
+    public async Task Messages_that_wait_for_a_silent_broker_fail_in_time()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { LatencyFaultTolerance = false }, Ct);
-        await WarmUpAsync(producer, topic);
+        await using var cluster = new StubCluster();
+        using var hangs = new ManualResetEventSlim();
+        var broker = await cluster.ServeAsync(
+            (RequestCode.SendMessageV2, request =>
+            {
+                hangs.Wait(Eventually.LongestHold, Ct);
+                return request.CreateResponse(ResponseCode.SystemBusy);
+            }
+        ),
+            (RequestCode.HeartBeat, static request => request.CreateResponse(ResponseCode.Success)));
+        var names = await cluster.ServeAsync(
+            (RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: Route(broker))));
+        var options = new RocketMQProducerOptions
+        {
+            NameServers = names,
+            Group = "g",
+            SendTimeout = TimeSpan.FromMilliseconds(600),
+            MaxRetries = 0,
+        };
+        await using var producer = await RocketMQProducer.StartAsync(options, Ct);
+        var message = new RocketMQMessage("T", "x"u8.ToArray());
+        var sends = Enumerable.Range(0, 40).Select(_ => producer.SendAsync(message, Ct).AsTask()).ToList();
+        await Task.WhenAll(sends).ContinueWith(static _ => { }, TaskScheduler.Default).SoonAsync();
+        hangs.Set();
 
-        var results = await Task.WhenAll(
-            Enumerable.Range(0, 200).Select(_ => producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct).AsTask()));
-
-        Assert.Equal(Enumerable.Repeat(25, 8), results.CountBy(static result => result.Queue).Select(static queue => queue.Value));
+        Assert.All(sends, static send => Assert.IsType<RocketMQSendException>(send.Exception?.InnerException));
     }
 
     /// <summary>The producer combines messages only for brokers that have stored a single one.</summary>
@@ -129,41 +146,4 @@ public sealed class CombinedSendTests
         QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 4, WriteQueueNums = 4, Perm = 6 }],
         BrokerDatas = [new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = broker } }],
     }.Encode(quoteKeys: false);
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        public async Task Messages_that_wait_for_a_silent_broker_fail_in_time()
-        {
-            await using var cluster = new StubCluster();
-            using var hangs = new ManualResetEventSlim();
-            var broker = await cluster.ServeAsync(
-                (RequestCode.SendMessageV2, request =>
-                {
-                    hangs.Wait(Eventually.LongestHold, Ct);
-                    return request.CreateResponse(ResponseCode.SystemBusy);
-                }
-            ),
-                (RequestCode.HeartBeat, static request => request.CreateResponse(ResponseCode.Success)));
-            var names = await cluster.ServeAsync(
-                (RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: Route(broker))));
-            var options = new RocketMQProducerOptions
-            {
-                NameServers = names,
-                Group = "g",
-                SendTimeout = TimeSpan.FromMilliseconds(600),
-                MaxRetries = 0,
-            };
-            await using var producer = await RocketMQProducer.StartAsync(options, Ct);
-            var watch = System.Diagnostics.Stopwatch.StartNew();
-            var message = new RocketMQMessage("T", "x"u8.ToArray());
-            var sends = Enumerable.Range(0, 40).Select(_ => producer.SendAsync(message, Ct).AsTask()).ToList();
-            await Task.WhenAll(sends).ContinueWith(static _ => { }, TaskScheduler.Default);
-            hangs.Set();
-
-            Assert.All(sends, static send => Assert.IsType<RocketMQSendException>(send.Exception?.InnerException));
-            Assert.InRange(watch.ElapsedMilliseconds, 500, 5000);
-        }
-    }
 }

@@ -17,7 +17,6 @@ public sealed class ConsumerFailoverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task With_a_broker_that_goes_and_comes_back_everything_sent_is_received(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
@@ -40,7 +39,7 @@ public sealed class ConsumerFailoverTests
             {
                 await producer.SendAsync(Message(topic, $"{worker}-{i}"), Ct);
                 sent.Add($"{worker}-{i}");
-                await Task.Delay(1, Ct);
+                await TestClock.DelayAsync(TimeSpan.FromMilliseconds(1));
             }
         })));
 
@@ -53,7 +52,7 @@ public sealed class ConsumerFailoverTests
             (await cluster.Admin.GetMaxOffsetAsync(cluster.Address("broker-b"), topic, 0, Ct)) > 0 && received.Count > before + 300
         );
         Volatile.Write(ref stop, true);
-        await load.WaitAsync(Eventually.Limit, Ct);
+        await load.SoonAsync();
 
         await Eventually.TrueAsync($"all {sent.Count} sent", () => !sent.Except(received.Texts).Any(), TimeSpan.FromSeconds(40));
         TestContext.Current.TestOutputHelper?.WriteLine(

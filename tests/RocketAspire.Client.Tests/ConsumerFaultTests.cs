@@ -35,7 +35,7 @@ public sealed class ConsumerFaultTests
 
         var direct = connection.InvokeAsync(
             RemotingCommand.CreateRequest(RequestCode.ConsumeMessageDirectly, header, body), TimeSpan.FromMinutes(5), Ct).AsTask();
-        await entered.Task.WaitAsync(Eventually.Limit, Ct);
+        await entered.Task.SoonAsync();
         var info = new GetConsumerRunningInfoRequestHeader("consumers", consumer.Client.ClientId).ToExtFields();
         var other = await connection.InvokeAsync(
             RemotingCommand.CreateRequest(RequestCode.GetConsumerRunningInfo, info), Eventually.Limit, Ct);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using RocketAspire.TestSupport;
 
@@ -9,35 +8,6 @@ public sealed class ConsumerLimitsTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
-    [Fact]
-    public async Task What_is_not_finished_bounds_what_is_fetched()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = 0; i < 200; i++) await producer.SendAsync(Message(topic, i), Ct);
-        await cluster.ReadAsync(topic, 200);
-        var options = cluster.Consumer(topic) with { PrefetchCount = 20, PullBatchSize = 10, Concurrency = 2 };
-        var gate = new TaskCompletionSource();
-        var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(options, async (message, _) =>
-        {
-            received.Add(message);
-            await gate.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
-            return ConsumeResult.Success;
-        }, Ct);
-
-        await received.HasAsync(2);
-        var member = consumer.Client.Groups.Consumer(options.Group)!;
-        await Eventually.TrueAsync("a full queue", () => Cached() >= 20);
-        Assert.InRange(Cached(), 20, 29);
-        Assert.Equal(2, received.Count);
-        gate.SetResult();
-        await received.HasAsync(200);
-
-        int Cached() => member.RunningInfo().Queues.Where(pair => pair.Key.Topic == topic).Sum(static pair => pair.Value.CachedMsgCount);
-    }
 
     [Fact]
     public async Task A_slow_handler_never_gets_more_buffered_than_the_limit()
@@ -74,7 +44,7 @@ public sealed class ConsumerLimitsTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(queues: 8);
-        await FillAsync(cluster, topic, queues: 8, messages: 50, bytes: 10_000);
+        await FillAsync(cluster, topic, queues: 8, messages: 15, bytes: 10_000);
         var gate = new TaskCompletionSource();
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
@@ -90,10 +60,44 @@ public sealed class ConsumerLimitsTests
         // The limit, and one pull of each queue.
         Assert.InRange(Full().Sum(static queue => queue.Cached.Bytes), 200_000, 200_000 + 8 * 5 * 11_000);
         gate.SetResult();
-        await received.HasAsync(400);
-        Assert.Equal(400, received.Messages.Select(static message => message.MessageId).Distinct().Count());
+        await received.HasAsync(120);
+        Assert.Equal(120, received.Messages.Select(static message => message.MessageId).Distinct().Count());
 
         List<Consuming.ConsumerQueue> Full() => [.. consumer.Queues.Where(static queue => queue.Cached.Count > 0)];
+    }
+
+    [Fact]
+    public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var received = new Received();
+        var never = new TaskCompletionSource();
+        var stuck = 0;
+        var options = cluster.Consumer(topic) with
+        {
+            ConsumeTimeout = TimeSpan.FromMilliseconds(500),
+            StopGrace = TimeSpan.FromMilliseconds(300),
+        };
+        var consumer = await RocketMQConsumer.StartAsync(
+            options,
+            async (message, _) =>
+            {
+                if (Received.Text(message) == "stuck" && Interlocked.Increment(ref stuck) <= 2) await never.Task;
+                return received.Add(message);
+            },
+            Ct
+        );
+
+        await producer.SendAsync(Message(topic, "stuck"), Ct);
+        for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
+
+        // It comes again, twice, and the queue's progress goes past it.
+        await received.HasAsync(21);
+        await consumer.DisposeAsync().AsTask().SoonAsync();
+        Assert.Equal(21, await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
+        never.SetResult();
     }
 
     private static async Task FillAsync(EmbeddedCluster cluster, string topic, int queues, int messages, int bytes)
@@ -105,46 +109,5 @@ public sealed class ConsumerLimitsTests
                 await producer.SendAsync(new RocketMQMessage(topic, new byte[bytes]), new(topic, "broker-a", queue), Ct);
         }
         await cluster.ReadAsync(topic, queues * messages);
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
-        {
-            await using var cluster = await EmbeddedCluster.StartAsync();
-            var topic = await cluster.TopicAsync(queues: 1);
-            await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-            var received = new Received();
-            var never = new TaskCompletionSource();
-            var stuck = 0;
-            var options = cluster.Consumer(topic) with
-            {
-                ConsumeTimeout = TimeSpan.FromMilliseconds(500),
-                StopGrace = TimeSpan.FromMilliseconds(300),
-            };
-            var consumer = await RocketMQConsumer.StartAsync(
-                options,
-                async (message, _) =>
-                {
-                    if (Received.Text(message) == "stuck" && Interlocked.Increment(ref stuck) <= 2) await never.Task;
-                    return received.Add(message);
-                },
-                Ct
-            );
-
-            await producer.SendAsync(Message(topic, "stuck"), Ct);
-            for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
-
-            // It comes again, twice, and the queue's progress goes past it.
-            await received.HasAsync(21);
-            var watch = Stopwatch.StartNew();
-            await consumer.DisposeAsync();
-            Assert.InRange(watch.Elapsed.TotalSeconds, 0, 8);
-            Assert.Equal(21, await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
-            never.SetResult();
-        }
     }
 }

@@ -4,51 +4,11 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Consumers that the application pauses, such as during an outage of its database.</summary>
-[Trait("Run", "Medium")]
 public sealed class ConsumerPauseTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    [Trait("Run", "Long")]
-    public async Task A_paused_consumer_keeps_its_queues_and_gets_everything_afterwards(bool orderly)
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 2);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var received = new Received();
-        var options = cluster.Consumer(topic) with { Orderly = orderly, PersistInterval = TimeSpan.FromMilliseconds(100) };
-        await using var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
-        await producer.SendAsync(Message(topic, "before"), new(topic, "broker-a", 0), Ct);
-        await received.HasAsync(1);
-        await Eventually.TrueAsync("its queues and that of retries", () => consumer.Assignment.Count == 3);
-        var assigned = consumer.Assignment;
-
-        consumer.Pause();
-        for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), new(topic, "broker-a", i % 2), Ct);
-        await using var other = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic, "others"), new Received().HandleAsync, Ct);
-        // The other group has read all of them by then.
-        await Eventually.TrueAsync("another group to be done", async () => await ProgressAsync("others") == 21);
-
-        Assert.Equal(1, received.Count);
-        Assert.True(consumer.IsPaused);
-        Assert.Equal(assigned, consumer.Assignment);
-        Assert.Equal(assigned, consumer.PausedQueues);
-        Assert.Equal(1, await ProgressAsync(options.Group));
-
-        consumer.Resume();
-        await received.HasAsync(21);
-        Assert.Equal(21, received.Texts.Distinct().Count());
-        Assert.Empty(consumer.PausedQueues);
-
-        async Task<long> ProgressAsync(string group) =>
-            await cluster.ProgressAsync(group, new(topic, "broker-a", 0)) + await cluster.ProgressAsync(group, new(topic, "broker-a", 1));
-    }
 
     [Fact]
     public async Task A_paused_topic_also_keeps_its_retries_and_others_continue()

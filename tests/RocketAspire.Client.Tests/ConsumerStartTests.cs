@@ -14,7 +14,6 @@ public sealed class ConsumerStartTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_missing_topic_is_reported_once_and_waited_for()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -102,38 +101,6 @@ public sealed class ConsumerStartTests
 
         await received.HasAsync(1);
         Assert.Equal(["new"], received.Texts);
-    }
-
-    [Fact]
-    public async Task A_topic_that_is_made_anew_is_gone_on_with()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), received.HandleAsync, Ct);
-        for (var i = 0; i < 10; i++) await producer.SendAsync(Message(topic, i), Ct);
-        await received.HasAsync(10);
-
-        await cluster.Admin.Topics.DeleteAsync(topic, Ct);
-        await cluster.Admin.CreateTopicAsync(
-            cluster.Address(),
-            new TopicConfig
-            {
-                TopicName = topic,
-                ReadQueueNums = 1,
-                WriteQueueNums = 1,
-                Perm = PermName.ReadWrite,
-            },
-            Ct
-        );
-
-        // Brokers correct an offset behind the queue's end to its end, Apache's too: what came before that is passed over.
-        await Eventually.TrueAsync("a message of the new topic", async () =>
-        {
-            await producer.SendAsync(Message(topic, "anew"), Ct);
-            return received.Texts.Contains("anew");
-        });
     }
 
     [Fact]

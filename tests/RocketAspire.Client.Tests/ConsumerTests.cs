@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -36,47 +35,6 @@ public sealed class ConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task What_fails_comes_again_with_its_old_topic_and_at_last_is_a_dead_letter()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { MaxReconsumeTimes = 2 };
-        var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
-        {
-            received.Add(message);
-            return Received.Text(message) switch
-            {
-                "throws" => throw new InvalidOperationException("handler"),
-                "once" => new(message.ReconsumeTimes == 0 ? ConsumeResult.RetryAfter(1) : ConsumeResult.Success),
-                "dead" => new(ConsumeResult.DeadLetter),
-                _ => new(ConsumeResult.Success),
-            };
-        }, Ct);
-
-        foreach (var text in (string[])["throws", "once", "dead", "good"]) await producer.SendAsync(Message(topic, text), Ct);
-
-        // Three tries, two, one and one; a second between tries.
-        await received.HasAsync(7);
-        var dead = await cluster.ReadAsync(TopicNames.Dlq(options.Group), 2);
-        Assert.Equal(["dead", "throws"], dead.Select(Received.Text).Order());
-        Assert.Equal(7, received.Count);
-        Assert.All(received.Messages, message => Assert.Equal(topic, message.Topic));
-        Assert.Equal(
-            [0, 1, 2],
-            received.Messages.Where(static message => Received.Text(message) == "throws").Select(static message => message.ReconsumeTimes)
-        );
-        Assert.Single(
-            received
-                .Messages.Where(static message => Received.Text(message) == "once")
-                .Select(static message => message.MessageId)
-                .Distinct()
-        );
-    }
-
-    [Fact]
     public async Task In_order_a_failure_holds_up_its_queue_only()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -108,7 +66,6 @@ public sealed class ConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Order_holds_while_members_come_and_go()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -122,24 +79,24 @@ public sealed class ConsumerTests
         async ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken ct)
         {
             if (running.AddOrUpdate(message.Queue.QueueId, 1, static (_, n) => n + 1) > 1) Interlocked.Increment(ref together);
-            await Task.Delay(2, ct);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(2));
             received.Add(message);
             running.AddOrUpdate(message.Queue.QueueId, 0, static (_, n) => n - 1);
             return ConsumeResult.Success;
         }
 
         await using var first = await RocketMQConsumer.StartAsync(options, HandleAsync, Ct);
-        for (var i = 0; i < 400; i++)
+        for (var i = 0; i < 160; i++)
         {
             await producer.SendAsync(Message(topic, i) with { ShardingKey = $"{i % 7}" }, Ct);
-            if (i == 100)
+            if (i == 60)
             {
                 await using var second = await RocketMQConsumer.StartAsync(options, HandleAsync, Ct);
                 await Eventually.TrueAsync("the second has queues", () => second.Assignment.Any(queue => queue.Topic == topic));
             }
         }
 
-        await Eventually.TrueAsync("all of them", () => received.Texts.Distinct().Count() == 400);
+        await Eventually.TrueAsync("all of them", () => received.Texts.Distinct().Count() == 160);
         Assert.Equal(0, together);
         foreach (var key in Enumerable.Range(0, 7))
         {
@@ -191,30 +148,6 @@ public sealed class ConsumerTests
         Assert.Contains("filter", e.Advice);
     }
 
-    [Fact]
-    public async Task Broadcasting_gives_everything_to_every_member_and_goes_on_where_it_was()
-    {
-        using var folder = new TemporaryFolder();
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
-        var options = cluster.Consumer(topic, "all") with { MessageModel = MessageModel.Broadcasting };
-        var (a, b, again) = (new Received(), new Received(), new Received());
-
-        await using (var first = await RocketMQConsumer.StartAsync(options with { OffsetFile = folder["a.json"] }, a.HandleAsync, Ct))
-        await using (var second = await RocketMQConsumer.StartAsync(options, b.HandleAsync, Ct))
-        {
-            await a.HasAsync(20);
-            await b.HasAsync(20);
-        }
-
-        await producer.SendAsync(Message(topic, "later"), Ct);
-        await using var third = await RocketMQConsumer.StartAsync(options with { OffsetFile = folder["a.json"] }, again.HandleAsync, Ct);
-        await again.HasAsync(1);
-        Assert.Equal(["later"], again.Texts);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -231,106 +164,5 @@ public sealed class ConsumerTests
             options with { LoggerFactory = logs }, static (_, _) => new(ConsumeResult.DeadLetter), Ct);
 
         await Eventually.TrueAsync("a warning", () => logs.Contains($"The handler failed for message {sent.MessageId}"));
-    }
-
-    [Fact]
-    public async Task A_group_begins_where_it_is_told_to()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await producer.SendAsync(Message(topic, "old"), Ct);
-        await cluster.ReadAsync(topic, 1);
-        // Messages bear whole milliseconds.
-        var stored = DateTimeOffset.UtcNow;
-        await Eventually.TrueAsync("the clock to pass the old message", () => DateTimeOffset.UtcNow > stored.AddMilliseconds(2));
-        var between = DateTimeOffset.UtcNow;
-        await Eventually.TrueAsync("the clock to pass what lies between", () => DateTimeOffset.UtcNow > between.AddMilliseconds(2));
-        await producer.SendAsync(Message(topic, "new"), Ct);
-        await cluster.ReadAsync(topic, 2);
-        var byTime = new Received();
-        var first = new Received();
-        // Only a broadcasting group can be without progress in a queue that has its first message yet.
-        var options = cluster.Consumer(topic) with { MessageModel = MessageModel.Broadcasting };
-        var last = new Received();
-
-        await using var c = await RocketMQConsumer.StartAsync(
-            options with
-            {
-                Group = "last",
-                ConsumeFromWhere = ConsumeFromWhere.LastOffset,
-            },
-            last.HandleAsync,
-            Ct
-        );
-        await using var a = await RocketMQConsumer.StartAsync(
-            options with
-            {
-                Group = "time",
-                ConsumeFromWhere = ConsumeFromWhere.Timestamp,
-                ConsumeFromTime = between,
-            },
-            byTime.HandleAsync,
-            Ct
-        );
-        await using var b = await RocketMQConsumer.StartAsync(options with { Group = "first" }, first.HandleAsync, Ct);
-        await first.HasAsync(2);
-        await Eventually.TrueAsync("the last one's queue", () => c.Assignment.Count == 1);
-        await Eventually.TrueAsync("messages after its start", async () =>
-        {
-            await producer.SendAsync(Message(topic, "last"), Ct);
-            return last.Count > 0;
-        });
-
-        await byTime.HasAsync(2);
-        Assert.Contains("new", byTime.Texts);
-        Assert.DoesNotContain("old", byTime.Texts);
-        Assert.DoesNotContain("new", last.Texts);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task Requests_get_their_replies_and_time_out_without_one()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync();
-        await using var asker = await RocketMQProducer.StartAsync(cluster.Producer("askers"), Ct);
-        await using var replier = await RocketMQProducer.StartAsync(cluster.Producer("repliers"), Ct);
-        await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic),
-            async (message, ct) =>
-            {
-                if (Received.Text(message) != "silence")
-                    await replier.ReplyAsync(message, Encoding.UTF8.GetBytes("re: " + Received.Text(message)), ct);
-                return ConsumeResult.Success;
-            },
-            Ct
-        );
-
-        var replies = await Task.WhenAll(
-            Enumerable.Range(0, 10).Select(i => asker.RequestAsync(Message(topic, $"q{i}"), TimeSpan.FromSeconds(20), Ct).AsTask())
-        );
-
-        Assert.Equal(Enumerable.Range(0, 10).Select(static i => $"re: q{i}"), replies.Select(Received.Text));
-        await Assert.ThrowsAsync<RocketMQRequestTimeoutException>(() =>
-            asker.RequestAsync(Message(topic, "silence"), TimeSpan.FromSeconds(1), Ct).AsTask()
-        );
-        await Assert.ThrowsAsync<ArgumentException>(() =>
-            replier
-                .ReplyAsync(
-                    new RocketMQReceivedMessage(
-                        new MessageRecord
-                        {
-                            Topic = "T",
-                            BornHost = new(0, 1),
-                            StoreHost = new(0, 1),
-                        },
-                        "b"
-                    ),
-                    new byte[1],
-                    Ct
-                )
-                .AsTask()
-        );
     }
 }

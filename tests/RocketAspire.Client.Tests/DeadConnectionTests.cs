@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Connections that stop carrying data without being closed. Tests with a limit of 15 s use the default options.</summary>
-[Trait("Run", "Long")]
 public sealed class DeadConnectionTests
 {
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(15);
@@ -116,7 +115,8 @@ public sealed class DeadConnectionTests
     }
 
     private static Task SucceedsAsync(Func<Task> call) =>
-        Eventually.TrueAsync("a call that succeeds", async () => await Record.ExceptionAsync(call) is null).WaitAsync(Recovery, Ct);
+        Eventually.TrueAsync("a call that succeeds", async () => await Record.ExceptionAsync(call) is null)
+            .WaitAsync(Recovery, TestClock.Current, Ct);
 
     private static RocketMQMessage Message(string topic) => new(topic, "order"u8.ToArray());
 }

@@ -47,7 +47,6 @@ public sealed class DeadLetterTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task A_dead_letter_has_the_reason_of_its_handler_or_of_its_last_exception(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -72,7 +71,6 @@ public sealed class DeadLetterTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task With_the_limit_of_its_group_the_log_announces_each_retry_and_the_dead_letter_has_the_exception()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

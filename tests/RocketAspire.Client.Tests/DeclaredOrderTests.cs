@@ -97,7 +97,6 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Run", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_running_consumer_follows_a_group_that_is_declared_later(bool pops)
@@ -114,7 +113,6 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     }
 
     [Theory]
-    [Trait("Run", "Medium")]
     [InlineData(false, ResponseCode.SystemBusy)]
     [InlineData(true, ResponseCode.SystemBusy)]
     [InlineData(false, ResponseCode.SubscriptionGroupNotExist)]
@@ -159,7 +157,6 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_service_that_always_answers_the_question_with_an_error_still_delivers()
     {
         await SendAsync("a");

@@ -16,6 +16,7 @@ internal static class EmbeddedClusterProxy
             ClusterName = "Embedded",
             Listen = new(IPAddress.Loopback, 0),
             RemotingPort = 0,
+            Time = TestClock.Current,
             MetadataMaxAge = TimeSpan.FromSeconds(1),
             ProducerHeartbeatInterval = TimeSpan.FromMilliseconds(200),
         };

@@ -13,7 +13,6 @@ public sealed class FailureLogTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Each_outage_of_a_cluster_logs_one_warning_and_its_end()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
@@ -130,7 +129,6 @@ public sealed class FailureLogTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_leaves_the_routes_is_reported_once_and_so_is_its_return()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");

@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Handlers that never end, as many as may run at once and more.</summary>
-[Trait("Run", "Medium")]
 public sealed class HungHandlerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -52,37 +51,32 @@ public sealed class HungHandlerTests
         await received.HasAsync(7);
     }
 
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_consumer_goes_on_with_everything_else(bool blocking)
     {
-        [Theory]
-        [InlineData(false)]
-        [InlineData(true)]
-        [Trait("Run", "Long")]
-        public async Task The_consumer_goes_on_with_everything_else(bool blocking)
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        using var never = new ManualResetEventSlim();
+        var (received, hung) = (new Received(), 0);
+        // A handler that doesn't hang must end in this time on a busy machine too, or its message comes twice.
+        var options = cluster.Consumer() with { Concurrency = 2, ConsumeTimeout = TimeSpan.FromSeconds(1) };
+        await using var consumer = await RocketMQConsumer.StartAsync(options, async (message, _) =>
         {
-            await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-            using var never = new ManualResetEventSlim();
-            var (received, hung) = (new Received(), 0);
-            // A handler that doesn't hang must end in this time on a busy machine too, or its message comes twice.
-            var options = cluster.Consumer() with { Concurrency = 2, ConsumeTimeout = TimeSpan.FromSeconds(1) };
-            await using var consumer = await RocketMQConsumer.StartAsync(options, async (message, _) =>
+            if (Received.Text(message) == "hang" && Interlocked.Increment(ref hung) <= 5)
             {
-                if (Received.Text(message) == "hang" && Interlocked.Increment(ref hung) <= 5)
-                {
-                    if (blocking) never.Wait(Eventually.LongestHold, Ct);
-                    else await Task.Delay(Timeout.Infinite, Ct);
-                }
+                if (blocking) never.Wait(Eventually.LongestHold, Ct);
+                else await Task.Delay(Timeout.Infinite, Ct);
+            }
 
-                return received.Add(message);
-            }, Ct);
+            return received.Add(message);
+        }, Ct);
 
-            cluster["broker-a"].Content.Store(0, "hang", "hang", "hang", "a", "b", "c");
+        cluster["broker-a"].Content.Store(0, "hang", "hang", "hang", "a", "b", "c");
 
-            await received.HasAsync(6);
-            Assert.Equal(["a", "b", "c", "hang", "hang", "hang"], received.Texts.Order());
-            await Eventually.TrueAsync("progress at the end", () => cluster["broker-a"].Content.Progress("consumers", 0) == 6);
-            never.Set();
-        }
+        await received.HasAsync(6);
+        Assert.Equal(["a", "b", "c", "hang", "hang", "hang"], received.Texts.Order());
+        await Eventually.TrueAsync("progress at the end", () => cluster["broker-a"].Content.Progress("consumers", 0) == 6);
+        never.Set();
     }
 }

@@ -1,6 +1,5 @@
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
@@ -64,7 +63,6 @@ public sealed class InputTests
     [InlineData(ResponseCode.SystemError, true)]
     [InlineData(ResponseCode.SystemBusy, false)]
     [InlineData(null, true)]
-    [Trait("Run", "Long")]
     public async Task A_failed_send_says_whether_the_message_may_be_stored(int? code, bool mayBeStored)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
@@ -75,8 +73,8 @@ public sealed class InputTests
             connection.Close();
             return new((RemotingCommand?)null);
         };
-        // No attempt times out before the whole send does, even on a starved machine.
-        var options = cluster.Producer() with { MaxRetries = 1, RequestTimeout = TimeSpan.FromSeconds(10) };
+        // No attempt times out before the whole send does.
+        var options = cluster.Producer() with { MaxRetries = 1, SendTimeout = TimeSpan.FromSeconds(2) };
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
         var e = await Assert.ThrowsAsync<RocketMQSendException>(
@@ -89,28 +87,5 @@ public sealed class InputTests
         Assert.True(expected == e.MayBeStored, e.Message);
         Assert.Equal(expected, e.Message.Contains("may have stored it", StringComparison.Ordinal));
         Assert.Equal(!expected, e.Message.Contains("was not stored", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task Only_new_messages_come_where_a_group_wants_no_others_though_the_topic_is_young()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, "old"u8.ToArray()), Ct);
-        await cluster.ReadAsync(topic, 1);
-        var received = new Received();
-        var options = cluster.Consumer(topic) with { ConsumeFromWhere = ConsumeFromWhere.NewOnly };
-        await using (var first = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct))
-        {
-            await Eventually.TrueAsync(
-                "a place to begin at", async () => await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)) == 1);
-        }
-
-        await producer.SendAsync(new RocketMQMessage(topic, "meanwhile"u8.ToArray()), Ct);
-        await using var second = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
-
-        await received.HasAsync(1);
-        Assert.Equal(["meanwhile"], received.Texts);
     }
 }

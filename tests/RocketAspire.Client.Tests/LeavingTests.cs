@@ -92,14 +92,14 @@ public sealed class LeavingTests
         {
             if (request.Code != RequestCode.HeartBeat || HeartbeatData.Decode(request.Body.Span).Consumers is []) return await work();
             var isFirst = arrived.TrySetResult();
-            if (holdAllUntil is not null) await holdAllUntil.WaitAsync(Eventually.Limit);
+            if (holdAllUntil is not null) await holdAllUntil.SoonAsync();
             if (!isFirst) return await work();
-            if (holdFirstUntil is not null) await holdFirstUntil.WaitAsync(Eventually.Limit);
-            await Task.Delay(HeartbeatDelay, CancellationToken.None);
+            if (holdFirstUntil is not null) await holdFirstUntil.SoonAsync();
+            await TestClock.DelayAsync(HeartbeatDelay);
             var answer = await work();
             done.SetResult();
             return answer;
         };
-        return (arrived.Task.WaitAsync(Eventually.Limit, Ct), done.Task.WaitAsync(Eventually.Limit, Ct));
+        return (arrived.Task.SoonAsync(), done.Task.SoonAsync());
     }
 }

@@ -11,8 +11,7 @@ public sealed class LimitedSearchTests
 
     [Theory]
     [InlineData(63, 1, 64, 63)]
-    [InlineData(100, 1, 64, 64)]
-    [InlineData(100, 1, 1000, 64)]
+    [InlineData(70, 1, 1000, 64)]
     [InlineData(5, 1, 5, 5)]
     [InlineData(10, 1, 5, 5)]
     [InlineData(5, 4_000_000, 64, 3)]

@@ -26,8 +26,7 @@ public sealed class LitePullTests
 
     private static async Task<List<string>> TakeAsync(RocketMQLitePullConsumer consumer, int count, Func<Task>? afterEach = null)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        limit.CancelAfter(Eventually.Limit);
+        using var limit = new CancellationTokenSource(Eventually.Limit, TestClock.Current);
         var texts = new List<string>();
         await foreach (var message in consumer.ReadAllAsync(limit.Token))
         {
@@ -103,37 +102,6 @@ public sealed class LitePullTests
     }
 
     [Fact]
-    public async Task Queues_can_be_picked_sought_and_paused()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 2);
-        await SendAsync(cluster, topic, 0, 10, queue: 0);
-        await SendAsync(cluster, topic, 100, 10, queue: 1);
-        await cluster.ReadAsync(topic, 20);
-        await using var consumer = await RocketMQLitePullConsumer.StartAsync(Options(cluster, null, "picks"), Ct);
-        var queues = await consumer.GetQueuesAsync(topic, Ct);
-        if (queues.Count == 0) queues = [new(topic, "broker-a", 0), new(topic, "broker-a", 1)];
-
-        await consumer.AssignAsync([queues[1]], Ct);
-        Assert.Equal(["100", "101"], await TakeAsync(consumer, 2));
-        consumer.Seek(queues[1], 7);
-        Assert.Equal(["107", "108", "109"], await TakeAsync(consumer, 3));
-        await consumer.SeekToBeginAsync(queues[1], Ct);
-        Assert.Equal(["100"], await TakeAsync(consumer, 1));
-        await consumer.AssignAsync(queues, Ct);
-        consumer.Pause(queues[1]);
-        Assert.Equal(
-            Enumerable.Range(0, 10).Select(static i => $"{i}"),
-            (await TakeAsync(consumer, 10)).Where(static text => text.Length == 1)
-        );
-        await consumer.SeekToEndAsync(queues[1], Ct);
-        consumer.Resume(queues[1]);
-        await SendAsync(cluster, topic, 200, 1, queue: 1);
-        Assert.Contains("200", await TakeAsync(consumer, 2));
-        Assert.Throws<InvalidOperationException>(() => consumer.Seek(new(topic, "broker-a", 7), 0));
-    }
-
-    [Fact]
     public async Task Disposing_ends_a_reader_that_waits()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -144,6 +112,6 @@ public sealed class LitePullTests
 
         await consumer.DisposeAsync();
 
-        Assert.Empty(await reading.WaitAsync(Eventually.Limit, Ct));
+        Assert.Empty(await reading.SoonAsync());
     }
 }

@@ -15,7 +15,6 @@ public sealed class LockProofTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_consumer_still_reports_a_lock_that_it_could_not_renew_during_an_election()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
@@ -24,7 +23,7 @@ public sealed class LockProofTests
         await consumer.WaitUntilAssignedAsync(Ct);
         broker.Script = (_, request, work) =>
             request.Code == RequestCode.LockBatchMq ? new(request.CreateResponse(ResponseCode.ServiceNotAvailable, "no leader")) : work();
-        await Task.Delay(Election, Ct);
+        await TestClock.DelayAsync(Election);
 
         var fields = new GetConsumerRunningInfoRequestHeader(options.Group, consumer.Client.ClientId).ToExtFields();
         var question = RemotingCommand.CreateRequest(RequestCode.GetConsumerRunningInfo, fields);
@@ -32,6 +31,6 @@ public sealed class LockProofTests
 
         var queue = ConsumerRunningInfo.Decode(answer.Body.Span).Queues.Single(static one => one.Key.Topic == ScriptedCluster.Topic).Value;
         Assert.True(queue.Locked);
-        Assert.True(DateTimeOffset.FromUnixTimeMilliseconds(queue.LastLockTimestamp) < DateTimeOffset.UtcNow.AddSeconds(-30));
+        Assert.True(DateTimeOffset.FromUnixTimeMilliseconds(queue.LastLockTimestamp) < TestClock.Now.AddSeconds(-30));
     }
 }

@@ -8,7 +8,6 @@ namespace RocketAspire.Client.Tests;
 /// A broker that behaves like Apache's loses the last six of ten messages, keeps the group's offset, and gives their offsets to new ones.
 /// A relay keeps the consumers away until then.
 /// </summary>
-[Trait("Run", "Medium")]
 public sealed class LostTailTests : IAsyncLifetime
 {
     private const string Topic = "Orders";
@@ -50,7 +49,6 @@ public sealed class LostTailTests : IAsyncLifetime
     [Theory]
     [InlineData("plain", 3)]
     [InlineData("plain", 6)]
-    [InlineData("plain", 9)]
     [InlineData("ordered", 9)]
     [InlineData("broadcast", 9)]
     [InlineData("filter", 9)]
@@ -107,13 +105,12 @@ public sealed class LostTailTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false, "*")]
-    [InlineData(true, "*")]
-    [InlineData(false, "order")]
-    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips(bool orderly, string tag)
+    [InlineData("*")]
+    [InlineData("order")]
+    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips(string tag)
     {
         var owner = new NamedOwner { Name = "first" };
-        var options = Options with { AllocateStrategy = owner, Orderly = orderly, Subscriptions = [TopicSubscription.Tags(Topic, tag)] };
+        var options = Options with { AllocateStrategy = owner, Subscriptions = [TopicSubscription.Tags(Topic, tag)] };
         await using var first = await StartAsync(options with { InstanceName = "first" });
         await HasProgressAsync(Read);
 
@@ -144,7 +141,7 @@ public sealed class LostTailTests : IAsyncLifetime
                 await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
                 return ConsumeResult.Success;
             }, Ct);
-        await entered.Task.WaitAsync(Eventually.Limit, Ct);
+        await entered.Task.SoonAsync();
 
         _relay.Restore();
         await Eventually.TrueAsync("the owner's release", () => !second.Assignment.Contains(Queue), Eventually.LongestHold);

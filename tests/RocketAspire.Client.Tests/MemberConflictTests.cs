@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Clients that bear one id.</summary>
-[Trait("Run", "Medium")]
 public sealed class MemberConflictTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

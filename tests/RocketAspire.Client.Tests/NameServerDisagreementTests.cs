@@ -20,7 +20,6 @@ public sealed class NameServerDisagreementTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Run", "Long")]
     public async Task A_known_route_stays_whole_when_one_name_server_has_lost_some_or_all_of_it(bool some)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 3, queues: 4, "broker-a", "broker-b");
@@ -82,7 +81,7 @@ public sealed class NameServerDisagreementTests
         var sending = producer.SendAsync(Message, Ct).AsTask();
         await cluster.StartNameServerAsync(port);
 
-        Assert.True((await sending.WaitAsync(Eventually.Limit, Ct)).IsAcknowledged);
+        Assert.True((await sending.SoonAsync()).IsAcknowledged);
     }
 
     [Fact]
@@ -93,6 +92,6 @@ public sealed class NameServerDisagreementTests
 
         var sending = producer.SendAsync(Message, Ct).AsTask();
 
-        await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() => sending.WaitAsync(Eventually.Limit, Ct));
+        await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() => sending.SoonAsync());
     }
 }

@@ -65,11 +65,11 @@ public sealed class NameServerRotationTests
         var timeout = TimeSpan.FromMilliseconds(500);
         var options = new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = timeout, Time = clock };
         var route = cluster.Connect(options).AskNameServersAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
-        await asked.Task.WaitAsync(Eventually.Limit, Ct);
+        await asked.Task.SoonAsync();
 
         clock.Advance(timeout);
 
-        Assert.NotNull(RouteCache.ReadRoute(await route.WaitAsync(Eventually.Limit, Ct), alive));
+        Assert.NotNull(RouteCache.ReadRoute(await route.SoonAsync(), alive));
 
         RemotingCommand? Ignore(RemotingCommand request)
         {

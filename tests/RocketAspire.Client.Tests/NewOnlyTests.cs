@@ -54,7 +54,6 @@ public sealed class NewOnlyTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_first_messages_of_a_later_queue_are_new()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -83,7 +82,6 @@ public sealed class NewOnlyTests
     [InlineData("behaveLike=4.9", MessageModel.Clustering, ConsumeFromWhere.NewOnly)]
     [InlineData("behaveLike=5.3", MessageModel.Clustering, ConsumeFromWhere.NewOnly)]
     [InlineData("", MessageModel.Broadcasting, ConsumeFromWhere.LastOffset)]
-    [Trait("Run", "Long")]
     public async Task Queues_that_were_added_while_the_service_was_stopped_are_read_from_their_start(
         string release, MessageModel model, ConsumeFromWhere from)
     {
@@ -124,7 +122,6 @@ public sealed class NewOnlyTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_appears_after_the_start_delivers_none_of_its_old_messages()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9", "broker-a", "broker-b");

@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Topics that their first message makes, in a cluster of two masters.</summary>
-[Trait("Run", "Medium")]
 public sealed class NewTopicTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -112,7 +111,6 @@ public sealed class NewTopicTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_that_was_deleted_stays_deleted()
     {
         await using var cluster = await TwoMastersAsync();
@@ -172,7 +170,7 @@ public sealed class NewTopicTests
 
         await producer.SendAsync(Message("T"), Ct);
 
-        await later.Task.WaitAsync(Eventually.Limit, Ct);
+        await later.Task.SoonAsync();
     }
 
     [Fact]
@@ -236,7 +234,7 @@ public sealed class NewTopicTests
 
         var sends = Task.WhenAll(Enumerable.Range(0, 50).Select(_ => producer.SendAsync(Message("T"), Ct).AsTask()));
 
-        Assert.All(await sends.WaitAsync(Eventually.Limit, Ct), static result => Assert.Equal("broker-a", result.Queue.BrokerName));
+        Assert.All(await sends.SoonAsync(), static result => Assert.Equal("broker-a", result.Queue.BrokerName));
         Assert.Equal((1, 50), (made, stored));
     }
 

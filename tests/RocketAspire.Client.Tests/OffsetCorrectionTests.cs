@@ -80,7 +80,7 @@ public sealed class OffsetCorrectionTests
         fields["isForce"] = "true";
         var reset = RemotingCommand.CreateRequest(RequestCode.ResetConsumerClientOffset, fields, body.Encode(quoteKeys: false));
         _ = broker.ConnectionsOf(consumer.Client.ClientId).First().InvokeAsync(reset, Eventually.Limit, Ct).AsTask();
-        await resetting.Task.WaitAsync(Eventually.Limit, Ct);
+        await resetting.Task.SoonAsync();
         await consumer.DisposeAsync();
 
         Assert.Equal([2, 2], queues.Select(queue => broker.Content.Progress("consumers", queue.QueueId)));

@@ -7,7 +7,6 @@ using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Where a group starts in queues whose first message has expired. Each message's text is its age in hours.</summary>
-[Trait("Run", "Medium")]
 public sealed class OldQueueStartTests
 {
     private const string Group = "consumers";
@@ -41,7 +40,7 @@ public sealed class OldQueueStartTests
         await using var cluster = await StartAgedAsync();
         var (own, other) = (cluster["broker-a"].Content, cluster["broker-b"].Content);
         await CommitAsync(cluster["broker-a"], 3);
-        own.NowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        own.NowMs = TestClock.Now.ToUnixTimeMilliseconds();
         own.Store(0, "0");
         foreach (var broker in new[] { own, other }) broker.Join(Group, "~later");
 
@@ -136,7 +135,7 @@ public sealed class OldQueueStartTests
     {
         foreach (var hours in ages)
         {
-            broker.Content.NowMs = DateTimeOffset.UtcNow.AddHours(-hours).ToUnixTimeMilliseconds();
+            broker.Content.NowMs = TestClock.Now.AddHours(-hours).ToUnixTimeMilliseconds();
             broker.Content.Store(0, $"{hours}");
         }
 

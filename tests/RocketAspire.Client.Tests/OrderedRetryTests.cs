@@ -46,7 +46,6 @@ public sealed class OrderedRetryTests
 
     /// <summary>The broker's first retry would come after 3 s, which the pauses of 1 and 2 s only cover together.</summary>
     [Theory]
-    [Trait("Run", "Medium")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_message_is_retried_beyond_its_limit_until_the_brokers_delays_have_passed(bool pops)

@@ -37,7 +37,6 @@ public sealed class OrderlyQueueTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_lock_that_was_not_renewed_is_asked_for_again_long_before_it_runs_out()
     {
         var clock = new ManualTimeProvider();
@@ -140,10 +139,10 @@ public sealed class OrderlyQueueTests
         for (var i = 0; i < 100 && !happened(); i++)
         {
             clock.Advance(step);
-            await Task.Delay(20, Ct);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(30));
         }
 
-        await Eventually.TrueAsync(what, happened, TimeSpan.FromSeconds(5));
+        await Eventually.TrueAsync(what, happened);
     }
 
     private static ConsumerQueue QueueWithOneMessage(int id)

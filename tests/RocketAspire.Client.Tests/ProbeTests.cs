@@ -56,7 +56,6 @@ public sealed class ProbeTests
 
     /// <summary>A proxy answers each request for a broker that it can't reach with the same error as for a damaged message.</summary>
     [Theory]
-    [Trait("Run", "Medium")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_consumer_passes_a_damaged_message_but_asks_an_unreachable_broker_again(bool isDamaged)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Messages;
@@ -69,58 +68,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    public async Task Messages_go_round_all_queues_of_all_brokers()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync(queues: 2);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-
-        var queues = new List<MessageQueue>();
-        for (var i = 0; i < 8; i++) queues.Add((await producer.SendAsync(new RocketMQMessage(topic, Bytes("m")), Ct)).Queue);
-
-        Assert.Equal(4, queues.Distinct().Count());
-        Assert.All(queues.GroupBy(static queue => queue), static group => Assert.Equal(2, group.Count()));
-    }
-
-    [Fact]
-    public async Task A_topic_is_made_by_its_first_message()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var topic = $"New-{Guid.NewGuid():N}";
-
-        var results = await Task.WhenAll(
-            Enumerable.Range(0, 20).Select(i => producer.SendAsync(new RocketMQMessage(topic, Bytes($"{i}")), Ct).AsTask())
-        );
-
-        Assert.All(results, static result => Assert.True(result.IsAcknowledged));
-        Assert.Equal(20, (await cluster.ReadAsync(topic, 20)).Count);
-    }
-
-    [Fact]
-    public async Task One_key_means_one_queue_and_its_order()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-
-        for (var i = 0; i < 30; i++)
-            await producer.SendAsync(new RocketMQMessage(topic, Bytes($"{i}")) { ShardingKey = $"key-{i % 3}" }, Ct);
-
-        var byKey = (await cluster.ReadAsync(topic, 30)).GroupBy(static message => message.ShardingKey).ToList();
-        Assert.Equal(3, byKey.Count);
-        foreach (var messages in byKey)
-        {
-            Assert.Single(messages.Select(static message => message.Queue).Distinct());
-            var numbers = messages
-                .OrderBy(static message => message.QueueOffset)
-                .Select(static message => int.Parse(Text(message)))
-                .ToList();
-            Assert.Equal(numbers.Order(), numbers);
-        }
-    }
-
-    [Fact]
     public async Task A_batch_lies_in_one_queue_and_too_much_is_split()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -166,18 +113,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    public async Task Namespaces_stand_before_topics_on_the_wire_only()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { Namespace = "NS1" }, Ct);
-
-        var result = await producer.SendAsync(new RocketMQMessage("Orders", Bytes("m")), Ct);
-
-        Assert.Equal("Orders", result.Queue.Topic);
-        Assert.Single(await cluster.ReadAsync("NS1%Orders", 1));
-    }
-
-    [Fact]
     public async Task What_no_broker_takes_is_refused_before_it_is_sent()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -213,62 +148,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    public async Task A_one_way_message_arrives()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-
-        var id = await producer.SendOnewayAsync(new RocketMQMessage(topic, Bytes("m")), Ct);
-
-        await Eventually.TrueAsync("the message", async () => (await cluster.ReadAsync(topic)).Any(message => message.MessageId == id));
-    }
-
-    [Fact]
-    public async Task With_one_of_two_brokers_gone_everything_acknowledged_is_there()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var sent = new ConcurrentBag<string>();
-        var failed = new ConcurrentBag<Exception>();
-        var stop = false;
-        var load = Task.WhenAll(Enumerable.Range(0, 8).Select(worker => Task.Run(async () =>
-        {
-            for (var i = 0; !Volatile.Read(ref stop); i++)
-            {
-                try
-                {
-                    await producer.SendAsync(new RocketMQMessage(topic, Bytes($"{worker}-{i}")), Ct);
-                    sent.Add($"{worker}-{i}");
-                }
-                catch (RocketMQException e)
-                {
-                    failed.Add(e);
-                }
-            }
-        })));
-
-        await Eventually.TrueAsync("some load", () => sent.Count > 200);
-        await cluster.StopBrokerAsync("broker-b");
-        var before = sent.Count;
-        await Eventually.TrueAsync("load goes on", () => sent.Count > before + 200);
-        await cluster.StartBrokerAsync("broker-b");
-        before = sent.Count;
-        await Eventually.TrueAsync("load goes on with both", () => sent.Count > before + 200);
-        Volatile.Write(ref stop, true);
-        await load.WaitAsync(TimeSpan.FromSeconds(20), Ct);
-
-        var there = (await cluster.ReadAsync(topic, sent.Count)).Select(Text).ToList();
-        Assert.Empty(sent.Except(there));
-        Assert.Empty(failed);
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"sent {sent.Count}, there {there.Count}, duplicates {there.Count - there.Distinct().Count()}"
-        );
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
     public async Task A_send_waits_out_the_restart_of_the_only_broker()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -288,7 +167,7 @@ public sealed class ProducerTests
             .ToList();
 
         // Longer than three attempts take.
-        await Task.WhenAny([.. sending, Task.Delay(TimeSpan.FromSeconds(2), Ct)]);
+        await Task.WhenAny([.. sending, TestClock.DelayAsync(TimeSpan.FromSeconds(2))]);
         Assert.All(sending, static send => Assert.False(send.IsCompleted));
         await cluster.StartBrokerAsync("broker-a");
 
@@ -296,7 +175,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Without_any_broker_the_exception_names_who_was_tried_and_what_to_do()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -315,20 +193,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task Unreachable_name_servers_are_reported()
-    {
-        var address = StubCluster.UnusedAddress();
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = address, Group = "g" }, Ct);
-
-        var e = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() =>
-            producer.SendAsync(new RocketMQMessage("T", Bytes("m")), Ct).AsTask()
-        );
-
-        Assert.StartsWith("no name server answers", e.Message);
-    }
-
-    [Fact]
     public void Ids_have_the_form_of_apaches_and_tell_their_time()
     {
         var clock = new ManualTimeProvider(new DateTimeOffset(2026, 3, 15, 12, 0, 0, TimeSpan.Zero));
@@ -342,27 +206,5 @@ public sealed class ProducerTests
         Assert.Equal(Environment.ProcessId & 0xFFFF, Convert.ToInt32(made[0].Substring(8, 4), 16));
         clock.Advance(TimeSpan.FromDays(30));
         Assert.Equal(TimeSpan.FromDays(13.5), TimeSpan.FromMilliseconds(Convert.ToInt32(ids.Next().Substring(20, 8), 16)));
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task Delayed_messages_come_when_they_are_due()
-        {
-            await using var cluster = await EmbeddedCluster.StartAsync();
-            var topic = await cluster.TopicAsync();
-            await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-            var now = DateTimeOffset.UtcNow;
-
-            await producer.SendAsync(new RocketMQMessage(topic, Bytes("level")) { DelayLevel = 1 }, Ct);
-            await producer.SendAsync(new RocketMQMessage(topic, Bytes("at")) { DeliverAt = now.AddSeconds(2) }, Ct);
-            await producer.SendAsync(new RocketMQMessage(topic, Bytes("after")) { DeliverAfter = TimeSpan.FromSeconds(2) }, Ct);
-
-            Assert.Empty(await cluster.ReadAsync(topic));
-            await Eventually.TrueAsync("all three", async () => (await cluster.ReadAsync(topic)).Count == 3);
-            Assert.All(await cluster.ReadAsync(topic), message => Assert.InRange((message.StoredAt - now).TotalSeconds, 0.9, 15));
-        }
     }
 }

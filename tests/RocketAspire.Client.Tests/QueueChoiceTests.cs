@@ -90,7 +90,7 @@ public sealed class QueueChoiceTests
         var asking = producer.RequestAsync(new RocketMQMessage(ScriptedCluster.Topic, new byte[1]), TimeSpan.FromMilliseconds(300), Ct)
             .AsTask();
 
-        await Assert.ThrowsAsync<RocketMQRequestTimeoutException>(() => asking.WaitAsync(Eventually.Limit, Ct));
+        await Assert.ThrowsAsync<RocketMQRequestTimeoutException>(() => asking.SoonAsync());
     }
 
     private static RoutedQueues QueuesAt(string brokers) => RoutedQueues.Of("T", new TopicRouteData

@@ -13,7 +13,6 @@ public sealed class RecallTests
         new(topic, Encoding.UTF8.GetBytes(text)) { DeliverAfter = after };
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_message_that_is_taken_back_never_arrives()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("recallMessageEnable=true");

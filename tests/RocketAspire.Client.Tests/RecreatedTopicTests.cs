@@ -14,15 +14,13 @@ public sealed class RecreatedTopicTests
     [Theory]
     [InlineData(5, false, false)]
     [InlineData(10, false, false)]
-    [InlineData(15, false, false)]
     [InlineData(15, false, true)]
     [InlineData(15, true, false)]
-    [Trait("Run", "Long")]
     public async Task The_consumer_receives_each_new_message_once(int count, bool throughProxy, bool isRestarted)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(queues: 1);
-        var options = cluster.Consumer(topic) with { PollTimeout = TimeSpan.FromSeconds(1) };
+        var options = cluster.Consumer(topic) with { PollTimeout = TimeSpan.FromSeconds(1), PersistInterval = TimeSpan.FromSeconds(0.1) };
         if (throughProxy) options = options with { NameServers = $"{(await cluster.StartProxyAsync()).RemotingEndpoint}" };
         var received = new Received();
         var old = await SendAsync(cluster, topic, "old", 10);

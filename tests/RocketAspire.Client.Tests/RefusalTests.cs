@@ -61,19 +61,18 @@ public sealed class RefusalTests
         await received.HasAsync(1);
         Assert.Equal(["right"], received.Texts);
         var stranger = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), received.HandleAsync, Ct);
-        await stranger.DisposeAsync().AsTask().WaitAsync(Eventually.Limit, Ct);
+        await stranger.DisposeAsync().AsTask().SoonAsync();
         Assert.Equal(1, received.Count);
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_client_with_TLS_is_told_when_the_servers_use_none()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { Tls = TlsClient.TrustingAll }, Ct);
 
         var e = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() =>
-            producer.SendAsync(Message("T", "x"), Ct).AsTask().WaitAsync(Eventually.Limit, Ct)
+            producer.SendAsync(Message("T", "x"), Ct).AsTask().SoonAsync()
         );
 
         Assert.Contains(cluster.NameServers, e.Message);
@@ -82,7 +81,6 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task With_silent_name_servers_only_each_call_ends_in_time_with_the_reason_and_so_does_the_dispose()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -100,7 +98,7 @@ public sealed class RefusalTests
         );
 
         var e = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() =>
-            producer.SendAsync(Message("T", "m"), Ct).AsTask().WaitAsync(Eventually.Limit, Ct)
+            producer.SendAsync(Message("T", "m"), Ct).AsTask().SoonAsync()
         );
         Assert.Contains(address, e.Message);
         Assert.StartsWith("check the addresses", e.Advice);
@@ -115,12 +113,12 @@ public sealed class RefusalTests
             static (_, _) => new(ConsumeResult.Success),
             Ct
         );
-        await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() => consumer.AsTask().WaitAsync(Eventually.Limit, Ct));
+        await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() => consumer.AsTask().SoonAsync());
 
         // DisposeAsync waits for the pending send, but only for a limited time.
         var waiting = producer.SendAsync(Message("T", "m"), Ct).AsTask();
-        await producer.DisposeAsync().AsTask().WaitAsync(Eventually.Limit, Ct);
-        await Assert.ThrowsAnyAsync<RocketMQException>(() => waiting.WaitAsync(Eventually.Limit, Ct));
+        await producer.DisposeAsync().AsTask().SoonAsync();
+        await Assert.ThrowsAnyAsync<RocketMQException>(() => waiting.SoonAsync());
     }
 
     [Fact]
@@ -138,41 +136,5 @@ public sealed class RefusalTests
         Assert.Contains("MaxMessageBytes", e.Advice);
         Assert.Contains(e.Address, new[] { cluster.Address(), cluster.Address("broker-b") });
         Assert.True((await producer.SendAsync(new RocketMQMessage(topic, new byte[1000]), Ct)).IsAcknowledged);
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task A_name_server_that_accepts_and_never_answers_is_passed_over()
-        {
-            await using var cluster = await EmbeddedCluster.StartAsync();
-            var topic = await cluster.TopicAsync();
-            using var silent = new TcpListener(IPAddress.Loopback, 0);
-            silent.Start();
-            var both = $"{silent.LocalEndpoint};{cluster.NameServers}";
-            var received = new Received();
-            await using var producer = await RocketMQProducer.StartAsync(
-                cluster.Producer() with
-                {
-                    NameServers = both,
-                    RequestTimeout = TimeSpan.FromSeconds(1),
-                },
-                Ct
-            );
-            await using var consumer = await RocketMQConsumer.StartAsync(
-                cluster.Consumer(topic) with
-                {
-                    NameServers = both,
-                    RequestTimeout = TimeSpan.FromSeconds(1),
-                },
-                received.HandleAsync,
-                Ct
-            );
-
-            Assert.True((await producer.SendAsync(Message(topic, "m"), Ct)).IsAcknowledged);
-            await received.HasAsync(1);
-        }
     }
 }

@@ -67,7 +67,6 @@ public sealed class ReportedFailureTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public Task The_wait_for_queues_ends_while_the_account_is_refused_and_succeeds_afterwards() =>
         Task.WhenAll(((bool[])[false, true]).Select(static async pops =>
         {
@@ -91,7 +90,7 @@ public sealed class ReportedFailureTests
             await consumer.SubscribeAsync(Queue.Topic, Ct);
             await WaitAsync();
 
-            Task WaitAsync() => consumer.WaitUntilAssignedAsync(Ct).WaitAsync(Eventually.Limit, Ct);
+            Task WaitAsync() => consumer.WaitUntilAssignedAsync(Ct).SoonAsync();
         }));
 
     [Fact]
@@ -102,7 +101,7 @@ public sealed class ReportedFailureTests
         await broker.StopAsync();
         await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), received.HandleAsync, Ct);
 
-        await consumer.WaitUntilAssignedAsync(Ct).WaitAsync(Eventually.Limit, Ct);
+        await consumer.WaitUntilAssignedAsync(Ct).SoonAsync();
 
         broker.Content.Store(0, "a");
         await broker.StartAgainAsync();

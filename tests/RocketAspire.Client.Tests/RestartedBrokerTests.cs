@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Brokers that come back after seconds, and others that never do.</summary>
-[Trait("Run", "Medium")]
 public sealed class RestartedBrokerTests
 {
     // Far more than a test may take: what happens sooner was not left to the usual rounds.
@@ -47,7 +46,6 @@ public sealed class RestartedBrokerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_was_slow_before_its_restart_gets_its_share_at_once()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a", "broker-b");
@@ -55,7 +53,7 @@ public sealed class RestartedBrokerTests
         cluster["broker-b"].Script = static async (_, request, work) =>
         {
             // So slow an answer lets its broker rest for a minute.
-            if (request.Code == Protocol.Remoting.RequestCode.SendMessageV2) await Task.Delay(1100, Ct);
+            if (request.Code == Protocol.Remoting.RequestCode.SendMessageV2) await TestClock.DelayAsync(TimeSpan.FromSeconds(1.1));
             return await work();
         };
         await SendToAsync("broker-b");
@@ -74,7 +72,6 @@ public sealed class RestartedBrokerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_that_every_name_server_has_forgotten_is_forgotten_after_an_hour()
     {
         var clock = new ManualTimeProvider();
@@ -136,7 +133,7 @@ public sealed class RestartedBrokerTests
             for (var i = 0; i < times; i++)
             {
                 clock.Advance(TimeSpan.FromSeconds(2));
-                await Task.Delay(10, Ct);
+                await TestClock.DelayAsync(TimeSpan.FromMilliseconds(10));
             }
         }
     }

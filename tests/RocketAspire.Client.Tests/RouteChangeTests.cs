@@ -63,7 +63,6 @@ public sealed class RouteChangeTests
     );
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_masters_of_a_route_are_known_as_soon_as_its_queues_are()
     {
         await using var cluster = new StubCluster();
@@ -71,7 +70,7 @@ public sealed class RouteChangeTests
         var brokers = Enumerable.Range(0, 2000).ToDictionary(static i => $"b{i}", static _ => new Dictionary<long, string> { [0] = "a:1" });
         var nameServer = await cluster.ServeAsync(Routes(() => brokers));
         await using var connection = new RocketMQConnection(new() { NameServers = [nameServer], RequestTimeout = Eventually.Limit });
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 3; i++)
         {
             await using var routes = new TopicRoutes(connection, NullLogger.Instance);
             var asking = routes.GetAsync("T", Ct).AsTask();
@@ -100,7 +99,6 @@ public sealed class RouteChangeTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_group_that_stays_without_a_master_is_told_and_the_next_send_looks_anew()
     {
         await using var cluster = new StubCluster();

@@ -14,7 +14,6 @@ public sealed class ShardingKeyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Run", "Long")]
     public async Task During_a_failover_keys_of_healthy_brokers_stay_and_the_others_wait_for_their_queue(bool hasSlave)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 4, "broker-a", "broker-b", "broker-c");
@@ -37,7 +36,7 @@ public sealed class ShardingKeyTests
         await cluster["broker-c"].StartAgainAsync();
         cluster["broker-c"].BrokerId = 0;
         cluster.Hidden.Clear();
-        foreach (var (key, sending) in waiting) Assert.Equal(places[key], (await sending.WaitAsync(Eventually.Limit, Ct)).Queue);
+        foreach (var (key, sending) in waiting) Assert.Equal(places[key], (await sending.SoonAsync()).Queue);
     }
 
     [Fact]

@@ -15,7 +15,6 @@ public sealed class SilentBrokerTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Sends_to_it_go_to_another_broker_long_before_their_time_is_up()
     {
         await using var cluster = new StubCluster();
@@ -35,13 +34,12 @@ public sealed class SilentBrokerTests
         var results = await Task.WhenAll(
                 Enumerable.Range(0, 10).Select(_ => producer.SendAsync(new RocketMQMessage("T", "m"u8.ToArray()), Ct).AsTask())
             )
-            .WaitAsync(Eventually.Limit, Ct);
+            .SoonAsync();
 
         Assert.All(results, static result => Assert.Equal("broker-b", result.Queue.BrokerName));
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Sends_that_belong_there_wait_for_it()
     {
         await using var cluster = new StubCluster();
@@ -73,7 +71,6 @@ public sealed class SilentBrokerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_pull_that_it_holds_goes_to_another_node_of_its_group()
     {
         await using var cluster = new StubCluster();
@@ -106,6 +103,61 @@ public sealed class SilentBrokerTests
         await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
 
         await Eventually.TrueAsync("a pull at the slave", () => Volatile.Read(ref reached) > 0);
+    }
+
+    [Fact]
+    public async Task What_its_group_knows_is_read_from_the_slave_and_the_next_question_does_not_wait_for_it_again()
+    {
+        await using var cluster = new StubCluster();
+        var asked = 0;
+        var master = await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, _ =>
+            {
+                Interlocked.Increment(ref asked);
+                return null;
+            }
+        ));
+        var nameServer = await RouteAsync(
+            cluster,
+            ("broker-a", 0, master),
+            ("broker-a", 1, await StatusAsync(cluster, "broker-a")),
+            ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
+        );
+        var admin = new RocketMQAdmin(
+            cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
+        );
+
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.Equal(
+                ["broker-a", "broker-b"],
+                (await admin.Topics.GetStatusAsync("T", Ct)).Select(static queue => queue.Key.BrokerName)
+            );
+        }
+
+        Assert.Equal(1, asked);
+    }
+
+    [Fact]
+    public async Task Without_a_slave_it_is_a_failure_or_a_gap_as_the_asker_wants_it()
+    {
+        await using var cluster = new StubCluster();
+        var nameServer = await RouteAsync(
+            cluster,
+            ("broker-a", 0, await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, static _ => null))),
+            ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
+        );
+        var admin = new RocketMQAdmin(
+            cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
+        );
+        var gaps = new List<string>();
+
+        await Assert.ThrowsAsync<Remoting.RemotingTimeoutException>(() => admin.Topics.GetStatusAsync("T", Ct));
+        var known = await admin
+            .WithGaps((node, why) => gaps.Add($"{node.BrokerName}: {why.GetType().Name}"))
+            .Topics.GetStatusAsync("T", Ct);
+
+        Assert.Equal(["broker-b"], known.Select(static queue => queue.Key.BrokerName));
+        Assert.Equal(["broker-a: RemotingTimeoutException"], gaps);
     }
 
     private static Task<string> StatusAsync(StubCluster cluster, string broker) =>
@@ -171,64 +223,5 @@ public sealed class SilentBrokerTests
             ],
         }.Encode(quoteKeys: false);
         return cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route)));
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        public async Task What_its_group_knows_is_read_from_the_slave_and_the_next_question_does_not_wait_for_it_again()
-        {
-            await using var cluster = new StubCluster();
-            var asked = 0;
-            var master = await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, _ =>
-                {
-                    Interlocked.Increment(ref asked);
-                    return null;
-                }
-            ));
-            var nameServer = await RouteAsync(
-                cluster,
-                ("broker-a", 0, master),
-                ("broker-a", 1, await StatusAsync(cluster, "broker-a")),
-                ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
-            );
-            var admin = new RocketMQAdmin(
-                cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
-            );
-
-            for (var i = 0; i < 3; i++)
-            {
-                Assert.Equal(
-                    ["broker-a", "broker-b"],
-                    (await admin.Topics.GetStatusAsync("T", Ct)).Select(static queue => queue.Key.BrokerName)
-                );
-            }
-
-            Assert.Equal(1, asked);
-        }
-
-        [Fact]
-        public async Task Without_a_slave_it_is_a_failure_or_a_gap_as_the_asker_wants_it()
-        {
-            await using var cluster = new StubCluster();
-            var nameServer = await RouteAsync(
-                cluster,
-                ("broker-a", 0, await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, static _ => null))),
-                ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
-            );
-            var admin = new RocketMQAdmin(
-                cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
-            );
-            var gaps = new List<string>();
-
-            await Assert.ThrowsAsync<Remoting.RemotingTimeoutException>(() => admin.Topics.GetStatusAsync("T", Ct));
-            var known = await admin
-                .WithGaps((node, why) => gaps.Add($"{node.BrokerName}: {why.GetType().Name}"))
-                .Topics.GetStatusAsync("T", Ct);
-
-            Assert.Equal(["broker-b"], known.Select(static queue => queue.Key.BrokerName));
-            Assert.Equal(["broker-a: RemotingTimeoutException"], gaps);
-        }
     }
 }

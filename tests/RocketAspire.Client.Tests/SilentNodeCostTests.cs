@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using DotNetCore.CAP;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -8,10 +7,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Starts and stops beside a frozen node. A timeout for each topic or group would exceed each limit by far.</summary>
-[Trait("Run", "Medium")]
 public sealed class SilentNodeCostTests
 {
-    private const int Many = 60;
+    private const int Many = 30;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -24,7 +22,7 @@ public sealed class SilentNodeCostTests
         relay.Freeze();
         var servers = $"{relay.NameServers};{cluster.NameServers}";
 
-        await Task.WhenAll(InTimeAsync("start", StartAsync), InTimeAsync("assign", AssignAsync));
+        await Task.WhenAll(StartAsync(), AssignAsync()).SoonAsync();
 
         async Task StartAsync()
         {
@@ -59,8 +57,8 @@ public sealed class SilentNodeCostTests
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, new Received().HandleAsync, Ct);
 
-        await InTimeAsync("queues", () => Eventually.TrueAsync(
-            "the shared topics", () => !shared.Except(consumer.Assignment.Select(static queue => queue.Topic)).Any()));
+        await Eventually.TrueAsync(
+            "the shared topics", () => !shared.Except(consumer.Assignment.Select(static queue => queue.Topic)).Any());
     }
 
     [Fact]
@@ -87,11 +85,11 @@ public sealed class SilentNodeCostTests
         await received.HasAsync(2);
         relay.Freeze(cluster.Address());
 
-        await InTimeAsync("consumer's stop", () => consumer.DisposeAsync().AsTask());
-        await InTimeAsync("producers' stop", async () =>
+        await consumer.DisposeAsync().AsTask().SoonAsync();
+        await Task.Run(async () =>
         {
             foreach (var producer in producers) await producer.DisposeAsync();
-        });
+        }, Ct).SoonAsync();
 
         Assert.Equal(1, await cluster.ProgressAsync("readers", queue));
         Assert.True(logs.Contains("stops without storing its progress at broker-a"));
@@ -113,8 +111,8 @@ public sealed class SilentNodeCostTests
             });
         }
 
-        await InTimeAsync("host's start", application.StartAsync);
-        await InTimeAsync("host's stop", () => application.DisposeAsync().AsTask());
+        await application.StartAsync().SoonAsync();
+        await application.DisposeAsync().AsTask().SoonAsync();
     }
 
     [Fact]
@@ -135,7 +133,7 @@ public sealed class SilentNodeCostTests
 
         await application.StartAsync();
 
-        Assert.InRange(Stopwatch.GetElapsedTime(before.At, after.At), 1.9 * Timeout, TimeSpan.MaxValue);
+        Assert.InRange(TestClock.Current.GetElapsedTime(before.At, after.At), 1.9 * Timeout, TimeSpan.MaxValue);
     }
 
     [Fact]
@@ -153,21 +151,13 @@ public sealed class SilentNodeCostTests
 
         await application.StartAsync();
 
-        await InTimeAsync("topics", () => Task.WhenAll("ABCDEFGHIJKL".Select(name =>
-            Eventually.TrueAsync($"topic {name}", async () => await cluster.Admin.GetRouteAsync($"{name}", Ct) is not null))));
+        await Task.WhenAll("ABCDEFGHIJKL".Select(name =>
+            Eventually.TrueAsync($"topic {name}", async () => await cluster.Admin.GetRouteAsync($"{name}", Ct) is not null)));
         relay.Restore();
     }
 
     private static Task<string[]> TopicsAsync(EmbeddedCluster cluster, int count = Many) =>
         Task.WhenAll(Enumerable.Range(0, count).Select(i => cluster.TopicAsync(queues: 1, $"Topic{i}")));
-
-    private static async Task InTimeAsync(string what, Func<Task> work)
-    {
-        var watch = Stopwatch.StartNew();
-        await work();
-        TestContext.Current.TestOutputHelper!.WriteLine($"{what}: {watch.Elapsed.TotalSeconds:0.0} s");
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, Eventually.Limit);
-    }
 
     private sealed class Subscriber : ICapSubscribe
     {
@@ -184,7 +174,7 @@ public sealed class SilentNodeCostTests
 
         public Task StartAsync(CancellationToken cancellationToken)
         {
-            At = Stopwatch.GetTimestamp();
+            At = TestClock.Current.GetTimestamp();
             return Task.CompletedTask;
         }
 

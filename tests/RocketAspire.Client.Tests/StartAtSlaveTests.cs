@@ -7,7 +7,6 @@ using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Consumers that start while their master is away. Master and slave have the messages a, b and c.</summary>
-[Trait("Run", "Medium")]
 public sealed class StartAtSlaveTests
 {
     private const string Group = "consumers";
@@ -30,7 +29,7 @@ public sealed class StartAtSlaveTests
         };
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
-        await consumer.WaitUntilAssignedAsync(Ct).WaitAsync(TimeSpan.FromSeconds(20), Ct);
+        await consumer.WaitUntilAssignedAsync(Ct).SoonAsync();
 
         await Eventually.TrueAsync("the progress at the slave", () => slave.Content.Progress(Group, 0) == 3);
         Assert.Equal(["b", "c"], received.Texts.Order());
@@ -64,7 +63,7 @@ public sealed class StartAtSlaveTests
         await using var cluster = await StartPairAsync(() => Volatile.Read(ref hasMaster));
         var (master, received) = (cluster["master"], new Received());
         foreach (var node in new[] { master, cluster["slave"] }) node.Content.Join(Group, otherMember);
-        await using var member = await JoinAsync(cluster, "plain", received).WaitAsync(Eventually.Limit, Ct);
+        await using var member = await JoinAsync(cluster, "plain", received).SoonAsync();
 
         master.Content.Store(0, "d", "e", "f");
         await StoreOffsetAsync(master, 5);
@@ -89,7 +88,7 @@ public sealed class StartAtSlaveTests
                 popsFrom.TrySetResult(master.Content.Progress(Group, 0));
             return work();
         };
-        await using var member = await JoinAsync(cluster, kind, received).WaitAsync(Eventually.Limit, Ct);
+        await using var member = await JoinAsync(cluster, kind, received).SoonAsync();
         await Eventually.TrueAsync($"the questions of {kind}", () =>
             slave.Count(RequestCode.QueryConsumerOffset) >= 2 && slave.Count(RequestCode.GetMaxOffset) >= 1);
 
@@ -98,7 +97,7 @@ public sealed class StartAtSlaveTests
 
         if (kind is "pop" or "receiver")
         {
-            Assert.Equal(4 - expected.Length, await popsFrom.Task.WaitAsync(Eventually.Limit, Ct));
+            Assert.Equal(4 - expected.Length, await popsFrom.Task.SoonAsync());
         }
         else
         {

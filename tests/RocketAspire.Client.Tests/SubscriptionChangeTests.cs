@@ -12,33 +12,6 @@ public sealed class SubscriptionChangeTests
         new(topic, Encoding.UTF8.GetBytes(text.ToString()!)) { Tag = tag };
 
     [Fact]
-    public async Task A_topic_can_be_added_and_removed_and_continues_where_it_was()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (first, second) = (await cluster.TopicAsync(), await cluster.TopicAsync(queues: 1));
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(first), received.HandleAsync, Ct);
-
-        await consumer.SubscribeAsync(second, Ct);
-        await consumer.WaitUntilAssignedAsync(Ct);
-        await producer.SendAsync(Message(second, 1), Ct);
-        await received.HasAsync(1);
-
-        Assert.True(await consumer.UnsubscribeAsync(second, Ct));
-        Assert.False(await consumer.UnsubscribeAsync(second, Ct));
-        await Eventually.TrueAsync("its queue to be released", () => consumer.Assignment.All(queue => queue.Topic != second));
-        await producer.SendAsync(Message(second, 2), Ct);
-        await producer.SendAsync(Message(first, "other"), Ct);
-        await received.HasAsync(2);
-        Assert.Equal(["1", "other"], received.Texts);
-
-        await consumer.SubscribeAsync(second, Ct);
-        await received.HasAsync(3);
-        Assert.Equal(["1", "other", "2"], received.Texts);
-    }
-
-    [Fact]
     public async Task Another_filter_applies_to_all_messages_after_the_change()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -10,7 +10,6 @@ public sealed class SynchronousHandlerTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Handlers_that_block_run_side_by_side_and_leave_the_thread_pool_alone()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

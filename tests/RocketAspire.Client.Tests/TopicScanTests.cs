@@ -77,7 +77,7 @@ public sealed class TopicScanTests
         for (var i = 0; i < 30; i++)
         {
             await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
-            await Task.Delay(3, Ct);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(3));
         }
 
         var all = (await cluster.ReadAsync(topic, 30)).Select(static message => message.Record.StoreTimestamp).Order().ToList();

@@ -69,7 +69,6 @@ public sealed class TransactionTests
     [Theory]
     [InlineData(true, "late marker")]
     [InlineData(false, "marker")]
-    [Trait("Run", "Long")]
     public async Task The_rollback_of_a_second_instance_counts_only_for_an_old_message(bool isYoung, string expected)
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("transactionCheckMax=1000");
@@ -123,7 +122,7 @@ public sealed class TransactionTests
             var open = await producer
                 .SendInTransactionAsync(Message(topic, $"{i}"), static (_, _) => new(TransactionState.Unknown), Ct)
                 .AsTask()
-                .WaitAsync(Eventually.Limit, Ct);
+                .SoonAsync();
             Assert.True(open.EndDelivered);
         }
 

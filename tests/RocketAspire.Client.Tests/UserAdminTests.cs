@@ -106,6 +106,6 @@ public sealed class UserAdminTests
 
     private static Task<RocketMQSendException> RefusedAsync(RocketMQProducer producer, string topic) =>
         Assert.ThrowsAsync<RocketMQSendException>(() =>
-            producer.SendAsync(new(topic, Encoding.UTF8.GetBytes("refused")), Ct).AsTask().WaitAsync(Eventually.Limit, Ct)
+            producer.SendAsync(new(topic, Encoding.UTF8.GetBytes("refused")), Ct).AsTask().SoonAsync()
         );
 }

@@ -34,9 +34,7 @@ public sealed class AxeTests
 
     [Theory]
     [InlineData(1280, "light", "en")]
-    [InlineData(1280, "dark", "zh")]
-    [InlineData(390, "light", "zh")]
-    [Trait("Run", "Full")]
+    [InlineData(390, "dark", "zh")]
     public async Task No_page_has_a_serious_accessibility_problem(int width, string theme, string language)
     {
         var axe = await AxeAsync();

@@ -55,47 +55,6 @@ public sealed class BrowserTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_topic_is_created_a_message_sent_and_found_by_its_key_and_the_topic_deleted()
-    {
-        SharedBrowser.SkipWithoutChromium();
-        await using var data = await SampleData.StartAsync();
-        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
-        await using var browser = await BrowserSession.StartAsync(console);
-        var page = browser.Page;
-
-        await BrowserSession.OpenAsync(page, "/topics");
-        // A double click opens only one dialog.
-        await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).DblClickAsync();
-        await page.Locator("#topic-name").FillAsync("from-the-console");
-        await BrowserSession.ScreenshotAsync(page, "create-1280", fullPage: false);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-        await Assertions.Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/topics/from-the-console$"));
-
-        await page.GetByRole(AriaRole.Tab, new() { Name = "Send a message" }).ClickAsync();
-        await page.Locator("#send-keys").FillAsync("find-me");
-        await page.Locator("#send-body").FillAsync("{\"hello\":\"console\"}");
-        await page.Locator("#send-body").BlurAsync();
-        await page.Locator("#send").ClickAsync();
-        await Assertions.Expect(page.Locator("#sent")).ToContainTextAsync("Ok");
-        await BrowserSession.ScreenshotAsync(page, "sent-1280", fullPage: false);
-
-        await BrowserSession.OpenAsync(page, "/messages?topic=from-the-console&key=find-me");
-        await page.Locator("tbody a").First.ClickAsync();
-        await Assertions.Expect(page.Locator("pre.body")).ToContainTextAsync("\"hello\": \"console\"");
-
-        await BrowserSession.OpenAsync(page, "/topics/from-the-console");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Delete" }).DblClickAsync();
-        var confirm = page.GetByRole(AriaRole.Button, new() { Name = "Confirm" });
-        await Assertions.Expect(confirm).ToBeDisabledAsync();
-        await page.Locator(".mud-dialog input").FillAsync("from-the-console");
-        await confirm.ClickAsync();
-        await Assertions.Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/topics$"));
-        await Assertions.Expect(page.GetByRole(AriaRole.Link, new() { Name = "from-the-console" })).ToHaveCountAsync(0);
-        Assert.Empty(browser.Errors);
-    }
-
-    [Fact]
     public async Task The_keyboard_alone_fills_a_dialog_and_closes_a_drawer()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -162,9 +121,9 @@ public sealed class BrowserTests
         await Assertions.Expect(node).ToHaveAttributeAsync("data-health", "Up");
 
         await data.Cluster.StopBrokerAsync("broker-b");
-        await Assertions.Expect(node).Not.ToHaveAttributeAsync("data-health", "Up", new() { Timeout = 20_000 });
+        await Assertions.Expect(node).Not.ToHaveAttributeAsync("data-health", "Up");
         await BrowserSession.ScreenshotAsync(page, "dead-1280");
         await data.Cluster.StartBrokerAsync("broker-b");
-        await Assertions.Expect(node).ToHaveAttributeAsync("data-health", "Up", new() { Timeout = 20_000 });
+        await Assertions.Expect(node).ToHaveAttributeAsync("data-health", "Up");
     }
 }

@@ -8,7 +8,6 @@ namespace RocketAspire.Console.Long.Tests;
 public sealed class ClusterPagesTests
 {
     [Fact]
-    [Trait("Run", "Full")]
     public async Task An_added_cluster_is_chosen_and_all_links_stay_in_it()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -48,7 +47,6 @@ public sealed class ClusterPagesTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_target_is_added_tested_and_told_of_a_lost_broker()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -75,8 +73,8 @@ public sealed class ClusterPagesTests
 
         receiver.Status = 500;
         await data.Cluster.StopBrokerAsync("broker-b");
-        await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("broker-b", new() { Timeout = 20_000 });
-        await Assertions.Expect(page.Locator("#targets tbody")).ToContainTextAsync("HTTP 500", new() { Timeout = 20_000 });
+        await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("broker-b");
+        await Assertions.Expect(page.Locator("#targets tbody")).ToContainTextAsync("HTTP 500");
         await page.Locator("#problems").GetByRole(AriaRole.Button, new() { Name = "Mute" }).First.ClickAsync();
         await Assertions.Expect(page.Locator("#mute-subjects")).ToHaveValueAsync("broker-b");
         await BrowserSession.ScreenshotAsync(page, "mute-1280", fullPage: false);

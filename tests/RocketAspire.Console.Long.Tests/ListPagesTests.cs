@@ -10,7 +10,6 @@ namespace RocketAspire.Console.Long.Tests;
 public sealed class ListPagesTests
 {
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Lists_fit_a_phone_and_dialogs_name_their_cluster()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -53,7 +52,6 @@ public sealed class ListPagesTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task The_overview_shows_the_controllers_and_the_master_that_they_chose()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -68,7 +66,7 @@ public sealed class ListPagesTests
         foreach (var (state, count) in ((string, int)[])[("leader", 1), ("follower", 2), ("master", 1), ("in sync", 2)])
         {
             await Assertions.Expect(browser.Page.Locator("#controllers .badge", new() { HasText = state }))
-                .ToHaveCountAsync(count, new() { Timeout = 30_000 });
+                .ToHaveCountAsync(count);
         }
 
         var leader = await browser.Page.Locator(".wide [data-role='leader']").GetAttributeAsync("data-node");

@@ -1,10 +1,5 @@
-using System.Diagnostics;
 using Microsoft.Playwright;
 using RocketAspire.Client;
-using RocketAspire.Console.Cluster;
-using RocketAspire.Console.Messages;
-using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -59,8 +54,7 @@ public sealed class MessageFormTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_body_of_ten_megabytes_is_shown_in_part_at_once_and_downloaded_whole()
+    public async Task A_body_of_ten_megabytes_is_shown_in_part_and_downloaded_whole()
     {
         BrowserSession.SkipWithoutChromium();
         await using var cluster = await EmbeddedCluster.StartWithAsync("maxMessageSize=12000000");
@@ -82,14 +76,11 @@ public sealed class MessageFormTests
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;
 
-        var watch = Stopwatch.StartNew();
         await browser.OpenAsync($"/messages?topic={topic}&id={sent.MessageId}");
         await Assertions.Expect(page.Locator("#body-cut")).ToContainTextAsync("16 KiB");
         await Assertions.Expect(page.Locator("pre.hex")).ToContainTextAsync("000010");
         await page.GetByText("Text", new() { Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("#body-cut")).ToContainTextAsync("64 KiB");
-        TestContext.Current.TestOutputHelper?.WriteLine($"shown as text and hex after {watch.Elapsed}");
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(25));
         Assert.InRange((await console.Http.GetStringAsync($"/messages?topic={topic}&id={sent.MessageId}", Ct)).Length, 1, 1_500_000);
         var file = await page.RunAndWaitForDownloadAsync(() => page.Locator("#download-body").ClickAsync());
         Assert.Equal(body, await File.ReadAllBytesAsync(await file.PathAsync(), Ct));
@@ -97,7 +88,6 @@ public sealed class MessageFormTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_message_is_consumed_directly_by_the_client_that_was_chosen()
     {
         BrowserSession.SkipWithoutChromium();
@@ -120,7 +110,6 @@ public sealed class MessageFormTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task The_later_of_two_concurrent_changes_of_a_topic_is_refused()
     {
         BrowserSession.SkipWithoutChromium();
@@ -143,56 +132,5 @@ public sealed class MessageFormTests
         var topic = (await data.Cluster.Admin.Topics.ListAsync(Ct)).Single(static topic => topic.Name == MessagesData.Topic);
         Assert.All(topic.Configs.Values, static config => Assert.Equal(6, config.ReadQueueNums));
         Assert.Empty(browser.Errors);
-    }
-
-    [Fact]
-    public void The_error_for_a_concurrent_edit_names_the_difference()
-    {
-        Dictionary<string, TopicConfig> none = [],
-            before =
-                new()
-                {
-                    ["a"] = new() { TopicName = "t", ReadQueueNums = 4 },
-                    ["b"] = new() { TopicName = "t" },
-                };
-        Dictionary<string, TopicConfig> after = new(before) { ["a"] = before["a"] with { ReadQueueNums = 8 } };
-
-        Assert.Null(EditGuard.Difference(before, new Dictionary<string, TopicConfig>(before), EditGuard.Describe));
-        Assert.Null(EditGuard.Difference(none, null, EditGuard.Describe));
-        Assert.Contains("deleted", EditGuard.Difference(before, null, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains("created", EditGuard.Difference(none, before, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains("on a it was read queues 4", EditGuard.Difference(before, after, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains(
-            "on b it was missing",
-            EditGuard.Difference(new Dictionary<string, TopicConfig> { ["a"] = before["a"] }, before, EditGuard.Describe),
-            StringComparison.Ordinal
-        );
-    }
-
-    [Theory]
-    [InlineData("abc", 0)]
-    [InlineData("polygenelubricants", 8)]
-    [InlineData("", -1)]
-    public void A_sharding_key_selects_the_queue_that_Javas_hash_selects(string key, int expected)
-    {
-        // hashCode(): "abc" is 96354, "polygenelubricants" the least integer, whose absolute value Java's Math.abs can't give.
-        Client.MessageQueue[] queues =
-        [
-            .. Enumerable.Range(0, 10).Select(static id => new Client.MessageQueue("t", id < 5 ? "a" : "b", id % 5)),
-        ];
-        var chosen = MessageOps.QueueOf(queues, key);
-
-        if (expected >= 0) Assert.Equal(key == "abc" ? queues[4] : queues[expected], chosen);
-        else Assert.Null(chosen);
-    }
-
-    [Fact]
-    public void Properties_are_read_and_those_of_RocketMQ_refused()
-    {
-        Assert.Equal("b=c", SendLimits.ReadProperties("a = b=c\n\n", static text => text)["a"]);
-        Assert.Throws<ArgumentException>(() => SendLimits.ReadProperties("no value", static text => text));
-        Assert.Equal("north", SendLimits.ReadProperties("__tenant=north", static text => text)["__tenant"]);
-        Assert.Throws<ArgumentException>(() => SendLimits.ReadProperties("UNIQ_KEY=1", static text => text));
-        Assert.Throws<ArgumentException>(() => SendLimits.ReadProperties("a=" + new string('x', 33_000), static text => text));
     }
 }

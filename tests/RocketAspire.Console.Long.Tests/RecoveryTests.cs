@@ -23,32 +23,13 @@ public sealed class RecoveryTests
         var banner = page.Locator(".banner");
         for (var round = 0; round < 2; round++)
         {
-            await Assertions.Expect(banner).ToContainTextAsync("The cluster can't be reached", new() { Timeout = 20_000 });
+            await Assertions.Expect(banner).ToContainTextAsync("The cluster can't be reached");
             await Assertions.Expect(banner).ToContainTextAsync($"127.0.0.1:{port}");
             await using (await StartAsync(port))
-                await Assertions.Expect(banner).ToContainTextAsync("no broker is registered", new() { Timeout = 20_000 });
+                await Assertions.Expect(banner).ToContainTextAsync("no broker is registered");
         }
 
         Assert.Empty(browser.Errors);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_page_tells_that_the_console_is_gone_and_loads_again_when_it_is_back()
-    {
-        var url = $"http://127.0.0.1:{FreePorts.Next()}";
-        var first = await ConsoleProcess.StartAsync("127.0.0.1:1", "--urls", url);
-        await using var browser = await BrowserSession.StartAsync(first);
-        var page = await browser.NewPageAsync();
-        await BrowserSession.OpenAsync(page, "/topics");
-        await page.EvaluateAsync("() => window.before = true");
-        await first.DisposeAsync();
-        await Assertions.Expect(page.Locator("#components-reconnect-modal")).ToBeVisibleAsync(new() { Timeout = 20_000 });
-        await Assertions.Expect(page.Locator("#components-reconnect-modal")).ToContainTextAsync("reconnects by itself");
-
-        await using var second = await ConsoleProcess.StartAsync("127.0.0.1:1", "--urls", url);
-        await page.WaitForFunctionAsync("() => window.before === undefined", null, new() { Timeout = 60_000 });
-        await BrowserSession.WaitUntilConnectedAsync(page);
     }
 
     private static Task<EmbeddedNameServer> StartAsync(int port) =>

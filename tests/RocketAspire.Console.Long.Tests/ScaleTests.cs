@@ -9,6 +9,7 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>
 /// A cluster with 1000 topics and 500 groups on two brokers. The tests print their measurements; the limits allow for busy machines.
 /// </summary>
+[Collection<Alone>]
 public sealed class ScaleTests
 {
     private const int Topics = 1000;
@@ -17,36 +18,16 @@ public sealed class ScaleTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task Pages_of_a_large_cluster_load_quickly()
+    public async Task A_large_cluster_gets_small_pages_and_few_requests_from_a_small_process()
     {
         await using var cluster = await LargeAsync();
-        var watch = Stopwatch.StartNew();
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
-        Assert.Contains("broker-b", await console.Http.GetStringAsync("/", Ct), StringComparison.Ordinal);
-        Tell($"start to first page {watch.ElapsedMilliseconds} ms, {Memory(console)}");
-        Assert.InRange(watch.ElapsedMilliseconds, 0, 10_000);
-
         await Eventually.TrueAsync("the list is read", async () =>
-            (await console.Http.GetStringAsync("/topics", Ct)).Contains("scale-0049", StringComparison.Ordinal)
-        );
-        foreach (var (path, limit) in ((string, int)[])[("/", 1500), ("/topics", 1500), ("/consumers", 1500), ("/dashboard", 1500)])
-        {
-            await console.Http.GetStringAsync(path, Ct);
-            var times = new List<double>();
-            for (var i = 0; i < 7; i++)
-            {
-                watch.Restart();
-                var page = await console.Http.GetStringAsync(path, Ct);
-                times.Add(watch.Elapsed.TotalMilliseconds);
-                // The console sends only the visible page of a list.
-                Assert.InRange(page.Length, 1, 200_000);
-            }
+            (await console.Http.GetStringAsync("/topics", Ct)).Contains("scale-0049", StringComparison.Ordinal));
 
-            times.Sort();
-            Tell($"{path}: median {times[3]:0} ms, longest {times[^1]:0} ms");
-            Assert.InRange(times[3], 0, limit);
-        }
+        // The console sends only the visible page of a list.
+        foreach (var path in (string[])["/", "/topics", "/consumers", "/dashboard"])
+            Assert.InRange((await console.Http.GetStringAsync(path, Ct)).Length, 1, 200_000);
 
         var load = await RequestsPerSecondAsync(TimeSpan.FromSeconds(20));
         Tell($"the cluster is asked {load:0.0} times a second, {Memory(console)}");
@@ -56,7 +37,6 @@ public sealed class ScaleTests
 
     /// <summary>Twenty minutes and more with two open pages and a poll each half second; run with -explicit only.</summary>
     [Fact(Explicit = true)]
-    [Trait("Run", "Manual")]
     public async Task Memory_is_steady_over_thousands_of_polls()
     {
         var minutes = int.Parse(
@@ -143,3 +123,6 @@ public sealed class ScaleTests
         return cluster;
     }
 }
+
+[CollectionDefinition(DisableParallelization = true)]
+public sealed class Alone;

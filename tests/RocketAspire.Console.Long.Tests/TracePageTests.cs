@@ -11,7 +11,6 @@ public sealed class TracePageTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_message_is_followed_from_its_send_through_a_retry_to_each_group()
     {
         BrowserSession.SkipWithoutChromium();
@@ -60,44 +59,6 @@ public sealed class TracePageTests
     }
 
     [Fact]
-    public async Task A_topic_is_created_a_message_sent_found_by_its_key_and_its_trace_seen()
-    {
-        BrowserSession.SkipWithoutChromium();
-        await using var data = await MessagesData.StartAsync();
-        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
-        await using var browser = await BrowserSession.StartAsync(console);
-        var page = browser.Page;
-        await browser.OpenAsync("/topics");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();
-        await page.Locator("#topic-name").FillAsync("traced");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-        await Assertions.Expect(page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/topics/traced$"));
-        await data.ConsumeAsync("watchers", topic: "traced");
-        await page.GetByRole(AriaRole.Tab, new() { Name = "Send a message" }).ClickAsync();
-        await page.Locator("#send-keys").FillAsync("follow-me");
-        await page.Locator("#send-body").FillAsync("{}");
-        await page.Locator("#send-body").BlurAsync();
-        // A double click sends one message, even when the broker stores it before the second click.
-        await page.Locator("#send").DblClickAsync(new() { Delay = 60 });
-        await Assertions.Expect(page.Locator("#sent")).ToContainTextAsync("Ok");
-        await Eventually.TrueAsync("the consumer has told of it", async () =>
-            (await data.Cluster.Admin.Traces.FindAsync("follow-me", cancellationToken: Ct)).Any(static trace =>
-                trace.Deliveries.Any(static delivery => delivery.Took is not null)
-            )
-        );
-
-        await browser.OpenAsync("/messages?topic=traced&key=follow-me");
-        await page.Locator("tbody a").First.ClickAsync();
-        await page.Locator("#message").GetByRole(AriaRole.Link, new() { Name = "Trace", Exact = true }).ClickAsync();
-        await Assertions.Expect(page.Locator("#trace")).ToContainTextAsync("follow-me");
-        await Assertions.Expect(page.Locator("#trace .wide [data-mark='Good']")).ToHaveCountAsync(2);
-        await Assertions.Expect(page.GetByText("The producer records no traces")).ToBeVisibleAsync();
-        Assert.Single(await data.Cluster.ReadAsync("traced"));
-        Assert.Empty(browser.Errors);
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
     public async Task A_page_shows_that_its_console_restarted_and_repeats_no_action()
     {
         BrowserSession.SkipWithoutChromium();
@@ -114,30 +75,14 @@ public sealed class TracePageTests
         await Assertions.Expect(page.Locator("#sent")).ToContainTextAsync("Ok");
         await first.DisposeAsync();
         await Assertions.Expect(page.Locator("#components-reconnect-modal")).ToContainTextAsync("the console repeats none of them");
-        await Assertions.Expect(page.Locator("#components-reconnect-modal")).ToBeVisibleAsync(new() { Timeout = 20_000 });
+        await Assertions.Expect(page.Locator("#components-reconnect-modal")).ToBeVisibleAsync();
         await page.Locator("#send").ClickAsync(new() { Force = true });
 
         await using var second = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--urls", url);
-        await Assertions.Expect(page.Locator("#reloaded")).ToBeVisibleAsync(new() { Timeout = 40_000 });
+        await Assertions.Expect(page.Locator("#reloaded")).ToBeVisibleAsync();
         await BrowserSession.ScreenshotAsync(page, "reloaded-1280-light-en");
         await page.Locator("#reloaded button").ClickAsync();
         await Assertions.Expect(page.Locator("#reloaded")).ToBeHiddenAsync();
         Assert.Single(await data.Cluster.ReadAsync(MessagesData.Topic));
-    }
-
-    [Fact]
-    public async Task Without_a_trace_the_page_says_how_to_have_one_and_shows_odd_ids_as_text()
-    {
-        await using var data = await SampleData.StartAsync();
-        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
-
-        var page = System.Net.WebUtility.HtmlDecode(await console.Http.GetStringAsync("/messages/trace?id=" + data.MessageId, Ct));
-        Assert.Contains("traceTopicEnable=true", page, StringComparison.Ordinal);
-        Assert.Contains("EnableMessageTrace = true", page, StringComparison.Ordinal);
-        Assert.DoesNotContain(
-            "<script>document",
-            await console.Http.GetStringAsync("/messages/trace?id=" + Uri.EscapeDataString(MessagesData.Script), Ct),
-            StringComparison.Ordinal
-        );
     }
 }

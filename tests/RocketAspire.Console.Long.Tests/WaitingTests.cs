@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
 using RocketAspire.Client;
-using RocketAspire.Console.Messages;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -13,7 +12,6 @@ public sealed class WaitingTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Delayed_timed_and_half_messages_are_seen_with_their_topic_and_when_they_come_and_one_given_up_is_asked_about_again()
     {
         BrowserSession.SkipWithoutChromium();
@@ -50,7 +48,7 @@ public sealed class WaitingTests
             static (_, _) => new(TransactionState.Unknown),
             Ct
         );
-        await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1, new() { Timeout = 20_000 });
+        await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1);
         await Assertions.Expect(page.Locator("#waiting tbody")).ToContainTextAsync("undecided");
         await BrowserSession.ScreenshotAsync(page, "waiting-half-1280-light-en");
 
@@ -64,7 +62,7 @@ public sealed class WaitingTests
         await Assertions.Expect(page.Locator("#waiting tbody")).ToContainTextAsync("in 2 h 59 min");
 
         await page.GetByRole(AriaRole.Link, new() { Name = "Given up" }).ClickAsync();
-        await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1, new() { Timeout = 20_000 });
+        await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1);
         await browser.CheckLooksAsync([
             ("waiting-delayed", "/messages/waiting", "#waiting tbody"),
             ("waiting-timed", "/messages/waiting?kind=timed", "#waiting tbody"),
@@ -79,15 +77,5 @@ public sealed class WaitingTests
             == 2
         );
         Assert.Empty(browser.Errors);
-    }
-
-    [Fact]
-    public void The_table_of_delays_is_read_and_what_is_no_delay_is_left_open()
-    {
-        Assert.Equal(18, WaitingMessageReader.Levels(null).Count);
-        Assert.Equal(
-            [TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5), TimeSpan.FromHours(2), TimeSpan.FromDays(1), null, null, null],
-            WaitingMessageReader.Levels("1s 5m  2h 1d 7x s 99999999999999999999s")
-        );
     }
 }

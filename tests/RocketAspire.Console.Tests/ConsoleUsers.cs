@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Identity;
+using Microsoft.Extensions.Options;
 using RocketAspire.Console.Access;
 using RocketAspire.TestSupport;
 
@@ -8,13 +10,21 @@ internal static class ConsoleUsers
 {
     public const string Password = "correct horse";
 
+    /// <summary>A hash names its number of iterations, so this one is also quick to check.</summary>
+    public static User Create(string name, UserRole role, string password)
+    {
+        var hasher = new PasswordHasher<User>(new OptionsWrapper<PasswordHasherOptions>(new() { IterationCount = 1000 }));
+        var user = new User(name, role, "");
+        return user with { Hash = hasher.HashPassword(user, password) };
+    }
+
     public static async Task<string> FileAsync(TemporaryFolder folder)
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);
         string[] lines =
         [
-            UserList.Line(UserList.Create("alice", UserRole.Admin, Password)),
-            UserList.Line(UserList.Create("bob", UserRole.Reader, Password)),
+            UserList.Line(Create("alice", UserRole.Admin, Password)),
+            UserList.Line(Create("bob", UserRole.Reader, Password)),
         ];
         await File.WriteAllLinesAsync(folder["users"], lines, TestContext.Current.CancellationToken);
         return folder["users"];

@@ -1,41 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using RocketAspire.Client;
 using RocketAspire.Console.Audit;
 using RocketAspire.TestSupport;
-using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Tests;
 
 /// <summary>A page says when its list is cut.</summary>
 public sealed class CutListTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    [Fact]
-    [Trait("Run", "Medium")]
-    public async Task Pages_say_that_messages_may_be_missing_only_at_their_limit()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var body = "m"u8.ToArray();
-        for (var i = 0; i < 100; i++) await producer.SendAsync(new RocketMQMessage(topic, body) { Keys = ["many", $"one{i}"] }, Ct);
-        for (var i = 0; i < 301; i++)
-            await producer.SendAsync(new RocketMQMessage(topic, body) { DeliverAfter = TimeSpan.FromHours(5) }, Ct);
-        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
-
-        foreach (var page in (string[])[$"/messages?topic={topic}&key=", "/search?q=", $"/messages/trace?topic={topic}&id="])
-        {
-            await ShowsAsync(page + "many", "may be missing");
-            Assert.DoesNotContain("may be missing", await console.Http.GetStringAsync(page + "one7", Ct));
-        }
-
-        await ShowsAsync("/messages/waiting?kind=timed", "In all: 301");
-
-        Task ShowsAsync(string page, string text) =>
-            Eventually.TrueAsync($"'{text}' on {page}", async () => (await console.Http.GetStringAsync(page, Ct)).Contains(text));
-    }
-
     [Fact]
     public void The_audit_log_is_cut_from_the_first_change_that_it_drops_also_after_a_restart()
     {

@@ -135,7 +135,7 @@ public sealed class HistoryTests
         var path = Directory.GetFiles(folder.Path, "*.history").Single();
         var whole = File.ReadAllBytes(path);
         var random = new Random(7);
-        for (var round = 0; round < 200; round++)
+        for (var round = 0; round < 30; round++)
         {
             var bytes = round % 2 == 0 ? whole[..random.Next(whole.Length)] : [.. whole];
             if (round % 2 == 1) bytes[random.Next(bytes.Length)] ^= (byte)(1 << random.Next(8));

@@ -47,7 +47,6 @@ public sealed class OffsetTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task A_reset_tells_what_is_repeated_and_can_be_undone(bool isOnline)
     {
         await using var data = await SampleData.StartAsync();

@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Settings;
 using RocketAspire.TestSupport;
-using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Tests;
 
@@ -44,16 +43,14 @@ public sealed class SettingsStoreTests
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "alerts.targets[0].kind has a wrong value; write one of")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","url":"hook?key=hidden"}]}}""", "target 'a': its address is not a URL")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"mail","url":"smtp://m","from":"a@b.c"}]}}""", "its receivers")]
-    [Trait("Run", "Long")]
     public async Task A_wrong_file_is_reported_in_one_line_without_secrets(string content, string expected)
     {
         using var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(folder["settings.json"], content, Ct);
 
-        var (code, error) = await ConsoleProcess.RunAsync("--settings", folder["settings.json"], "--urls", "http://127.0.0.1:0");
+        var error = Assert.Throws<InvalidDataException>(() => Open(folder["settings.json"])).Message;
 
-        Assert.Equal(2, code);
-        Assert.StartsWith($"--settings: {folder["settings.json"]}: ", error, StringComparison.Ordinal);
+        Assert.StartsWith($"{folder["settings.json"]}: ", error, StringComparison.Ordinal);
         Assert.Contains(expected, error, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);
         Assert.Single(error.Split('\n', StringSplitOptions.RemoveEmptyEntries));

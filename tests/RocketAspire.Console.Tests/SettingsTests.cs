@@ -116,7 +116,6 @@ public sealed partial class SettingsTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public void Each_Chinese_text_belongs_to_a_text_of_the_console()
     {
         var folder = ConsoleProcess.Sources;
@@ -128,6 +127,7 @@ public sealed partial class SettingsTests
                 .Append(Path.Combine(folder, LagCauses))
                 .Select(File.ReadAllText)
         );
+        var literals = sources.Split('"').ToHashSet(StringComparer.OrdinalIgnoreCase);
         // Names of members, and the message models that Apache's clients send.
         string[] others =
         [
@@ -145,7 +145,7 @@ public sealed partial class SettingsTests
                 .Load(Path.Combine(folder, "Text", "Chinese.resx"))
                 .Descendants("data")
                 .Select(static data => data.Attribute("name")!.Value)
-                .Where(name => !sources.Contains($"\"{name}\"", StringComparison.OrdinalIgnoreCase))
+                .Where(name => !literals.Contains(name))
                 .Except(others, StringComparer.OrdinalIgnoreCase),
         ];
         Assert.Equal([], unused);

@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>A request without an answer makes only its own figures unknown.</summary>
-[Trait("Run", "Medium")]
 public sealed class SilentBrokerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

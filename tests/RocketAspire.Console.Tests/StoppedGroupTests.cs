@@ -1,7 +1,5 @@
-using Microsoft.Playwright;
 using RocketAspire.Client;
 using RocketAspire.TestSupport;
-using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Tests;
 
@@ -26,31 +24,7 @@ public sealed class StoppedGroupTests
         await Eventually.TrueAsync("whole figures", () => console.Poller.Current is { Groups: [_], Unread: [] });
     }
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task Each_page_names_a_remembered_group_and_offers_to_forget_it()
-    {
-        SharedBrowser.SkipWithoutChromium();
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        using var data = new TemporaryFolder();
-        var topic = await cluster.TopicAsync();
-        await SeeAndStopAsync(cluster, data.Path);
-        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, "--data", data.Path, "--poll", "0.5");
-        foreach (var path in (string[])["/dashboard", "/topics", "/topics/" + topic, "/consumers", "/clusters", "/ops", "/alerts"])
-            Assert.Contains("no-master", await console.Http.GetStringAsync(path, TestContext.Current.CancellationToken));
-        await using var browser = await BrowserSession.StartAsync(console);
-        await browser.OpenAsync("/");
-        await BrowserSession.ScreenshotAsync(browser.Page, "stopped-group");
-
-        await browser.Page.Locator("#no-master button").ClickAsync();
-        await browser.Page.Locator(".mud-dialog input").FillAsync("broker-b");
-        await browser.Page.Locator(".mud-dialog .mud-button-filled").ClickAsync();
-
-        await Assertions.Expect(browser.Page.Locator("#no-master")).ToHaveCountAsync(0, new() { Timeout = 30_000 });
-        Assert.Empty(browser.Errors);
-    }
-
-    private static async Task SeeAndStopAsync(EmbeddedCluster cluster, string data)
+    internal static async Task SeeAndStopAsync(EmbeddedCluster cluster, string data)
     {
         await (await ConsoleServices.StartAsync(cluster.NameServers, data)).DisposeAsync();
         await cluster.StopBrokerAsync("broker-b");

@@ -43,16 +43,16 @@ public sealed class UserTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public void A_created_line_accepts_only_the_password_of_its_user()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);
-        var users = UserList.Parse(UserList.Line(UserList.Create("alice", UserRole.Admin, "correct horse")) + "\r\n# a comment\r\n\r\n");
+        var alice = UserList.Create("alice", UserRole.Admin, "correct horse");
+        var users = UserList.Parse(UserList.Line(alice) + "\r\n# a comment\r\n\r\n");
 
         Assert.Equal(UserRole.Admin, users.Check("alice", "correct horse")?.Role);
         Assert.Null(users.Check("alice", "Correct horse"));
         Assert.Null(users.Check("bob", "correct horse"));
-        Assert.NotEqual(UserList.Create("alice", UserRole.Admin, "x").Hash, UserList.Create("alice", UserRole.Admin, "x").Hash);
+        Assert.NotEqual(alice.Hash, UserList.Create("alice", UserRole.Admin, "correct horse").Hash);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class UserTests
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);
         using var folder = new TemporaryFolder();
         var path = folder["users"];
-        var alice = UserList.Create("alice", UserRole.Admin, "correct horse");
+        var alice = ConsoleUsers.Create("alice", UserRole.Admin, "correct horse");
         await File.WriteAllTextAsync(path, UserList.Line(alice), TestContext.Current.CancellationToken);
         await using var users = UserStore.Open(path, new ManualTimeProvider(), NullLogger.Instance);
         var ended = new EndedSessions();
@@ -117,7 +117,7 @@ public sealed class UserTests
         Assert.True(user.MayRead);
         Rewrite(UserList.Line(alice));
         Assert.True(user.MayChange);
-        Rewrite(UserList.Line(UserList.Create("alice", UserRole.Admin, "another password")));
+        Rewrite(UserList.Line(ConsoleUsers.Create("alice", UserRole.Admin, "another password")));
         Assert.False(user.MayRead);
         Rewrite(UserList.Line(alice));
         ended.Add("1");

@@ -10,7 +10,7 @@ internal sealed partial class Visitor(Uri url) : IDisposable
     private readonly HttpClient _http = new(new HttpClientHandler { AllowAutoRedirect = false })
     {
         BaseAddress = url,
-        Timeout = TimeSpan.FromSeconds(20),
+        Timeout = TimeSpan.FromMinutes(2),
     };
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

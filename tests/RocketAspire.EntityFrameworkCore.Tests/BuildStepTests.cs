@@ -3,13 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>The build step that writes an OpenAPI document starts the application's host.</summary>
-[Collection<AloneInTheProcess>]
+[TestClass(DisableParallelization = true)]
 public sealed class BuildStepTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -43,7 +42,7 @@ public sealed class BuildStepTests
     [Fact]
     public async Task A_receiver_leaves_its_messages_to_the_running_service()
     {
-        await using var site = new Site(await RocketMQTestServer.StartAsync(cancellationToken: Ct), static options => options.UseNpgsql());
+        await using var site = new Site(await Site.StartServerAsync(), static options => options.UseNpgsql());
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         await site.RocketMQ.SendAsync(RocketMQMessage.Of("Orders", 1), Ct);
 

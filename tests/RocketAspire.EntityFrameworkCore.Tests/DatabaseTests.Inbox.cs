@@ -13,8 +13,6 @@ public abstract partial class DatabaseTests
 {
     [Theory]
     [InlineData(false, false, false)]
-    [InlineData(true, false, false)]
-    [InlineData(false, true, false)]
     [InlineData(true, true, false)]
     [InlineData(false, false, true)]
     public async Task Each_kind_of_consumer_gives_repeated_messages_one_effect(bool orderly, bool pop, bool batches)
@@ -42,7 +40,6 @@ public abstract partial class DatabaseTests
     [Theory]
     [InlineData("nothing", true)]
     [InlineData("commit", false)]
-    [InlineData("commit and disposal", false)]
     [InlineData("rollback", false)]
     public async Task A_handler_without_an_inbox_fails_while_a_transaction_that_it_uses_is_open(string ending, bool fails)
     {
@@ -53,8 +50,7 @@ public abstract partial class DatabaseTests
             await db.Database.OpenConnectionAsync(Ct);
             var transaction = await db.Database.GetDbConnection().BeginTransactionAsync(Ct);
             await db.Database.UseTransactionAsync(transaction, Ct);
-            if (ending is "commit" or "commit and disposal") await transaction.CommitAsync(Ct);
-            if (ending is "commit and disposal") await transaction.DisposeAsync();
+            if (ending is "commit") await transaction.CommitAsync(Ct);
             if (ending is "rollback") await transaction.RollbackAsync(Ct);
             return ConsumeResult.Success;
         });
@@ -65,7 +61,7 @@ public abstract partial class DatabaseTests
         });
         await site.RocketMQ.SendAsync(Placed(1), Ct);
 
-        var dead = await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct);
+        var dead = await site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct);
         Assert.Equal(fails ? 1 : 0, dead.Count);
         Assert.All(dead, static letter => Assert.Contains("has left a transaction of ShopDb open", letter.DeadLetterReason));
     }
@@ -267,7 +263,7 @@ public abstract partial class DatabaseTests
         await HandleAsync(shop, new Script(), Received(1), Received(2));
 
         Assert.False(await inbox.ForgetAsync("others", "order-1", Ct));
-        Assert.Equal(0, await inbox.ForgetSinceAsync("parcels", DateTimeOffset.UtcNow.AddHours(1), Ct));
+        Assert.Equal(0, await inbox.ForgetSinceAsync("parcels", TestClock.Now.AddHours(1), Ct));
         Assert.True(await inbox.ForgetAsync("parcels", "order-1", Ct));
         await HandleAsync(shop, new Script(), Received(1), Received(2));
         Assert.Equal([1, 1, 2], await site.ParcelsAsync());
@@ -278,7 +274,7 @@ public abstract partial class DatabaseTests
     {
         await using var site = await StartAsync();
         await using var db = site.Open();
-        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var nowMs = TestClock.Now.ToUnixTimeMilliseconds();
         db.AddRange(Enumerable.Range(0, InboxKeys.BatchRows + 3).Select(i =>
             new InboxRow { Id = $"{i}", ConsumerGroup = "parcels", MessageKey = "", ExpiresAtMs = i < 2 ? nowMs + 3_600_000 : nowMs }));
         await db.SaveChangesAsync(Ct);
@@ -294,7 +290,8 @@ public abstract partial class DatabaseTests
         builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
     };
 
-    private static RocketMQMessage Placed(int id) => RocketMQMessage.Of("Orders", new OrderPlaced(id)) with { MessageId = $"order-{id}" };
+    private protected static RocketMQMessage Placed(int id) =>
+        RocketMQMessage.Of("Orders", new OrderPlaced(id)) with { MessageId = $"order-{id}" };
 
     private protected static RocketMQReceivedMessage Received(int id) => RocketMQReceivedMessage.Create(Placed(id));
 

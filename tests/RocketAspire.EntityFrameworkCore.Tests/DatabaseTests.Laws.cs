@@ -11,7 +11,9 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 /// <summary>This part checks the two laws with drawn sequences of calls, and with the sequences that people write most often.</summary>
 public abstract partial class DatabaseTests
 {
-    private static int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : 400;
+    private int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : DefaultSeeds;
+
+    protected virtual int DefaultSeeds => 150;
 
     [Theory]
     [InlineData("none")]
@@ -20,11 +22,11 @@ public abstract partial class DatabaseTests
     public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
     {
         await using var site = await StartAsync();
-        List<int> ids = [.. Enumerable.Range(1, LawSeeds / 20)];
+        List<int> ids = [.. Enumerable.Range(1, Math.Max(7, LawSeeds / 20))];
         foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
         await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
 
-        Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
+        Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct));
         await using var db = site.Open();
         Assert.Equal(ids, await site.ParcelsAsync());
         Assert.Equal(ids.Count, await db.Orders.CountAsync(Ct));

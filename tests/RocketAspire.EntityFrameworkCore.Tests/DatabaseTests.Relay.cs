@@ -36,7 +36,7 @@ public abstract partial class DatabaseTests
     public async Task A_paused_relay_is_replaced_and_later_only_repeats_messages(bool noticesPause)
     {
         await using var site = await StartAsync();
-        var (clock, hangs, resumes) = (new ManualTimeProvider(DateTimeOffset.UtcNow), false, new TaskCompletionSource());
+        var (clock, hangs, resumes) = (new ManualTimeProvider(TestClock.Now), false, new TaskCompletionSource());
         var paused = await site.StartAsync(builder =>
         {
             builder.Services.AddSingleton<TimeProvider>(clock);
@@ -173,7 +173,7 @@ public abstract partial class DatabaseTests
     public async Task A_relay_whose_reads_outlast_its_lease_still_sends()
     {
         await using var site = await StartAsync();
-        var (clock, lease) = (new ManualTimeProvider(DateTimeOffset.UtcNow), TimeSpan.FromMilliseconds(100));
+        var (clock, lease) = (new ManualTimeProvider(TestClock.Now), TimeSpan.FromMilliseconds(100));
         var slow = new BeforeQueries(nameof(OutboxRow.SizeBytes), _ =>
         {
             clock.Advance(lease);
@@ -193,7 +193,7 @@ public abstract partial class DatabaseTests
     {
         await using var site = await StartAsync();
         await site.RocketMQ.CreateTopicAsync("Stuck", cancellationToken: Ct);
-        var (clock, sends) = (new ManualTimeProvider(DateTimeOffset.UtcNow), 0);
+        var (clock, sends) = (new ManualTimeProvider(TestClock.Now), 0);
         var shop = await site.StartAsync(builder =>
         {
             builder.Services.AddSingleton<TimeProvider>(clock);

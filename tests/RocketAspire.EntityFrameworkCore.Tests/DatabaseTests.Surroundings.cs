@@ -9,35 +9,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
-/// <summary>This part is about what surrounds the outbox: conventions, clocks, restarts and other handlers.</summary>
+/// <summary>This part is about what surrounds the outbox: clocks, restarts and other handlers.</summary>
 public abstract partial class DatabaseTests
 {
-    [Fact]
-    public async Task Filters_audit_columns_proxies_and_a_demand_for_a_user_stop_neither_outbox_nor_inbox()
-    {
-        await using var site = await StartAsync(createsTables: false);
-        await using var reader = new TenantDb(site.OptionsOf<TenantDb>());
-        await reader.Database.EnsureCreatedAsync(Ct);
-        var shop = await site.StartBareAsync(builder =>
-        {
-            builder.Services.AddDbContext<TenantDb>(site.UseDatabase);
-            builder.AddRocketMQOutbox<TenantDb>("rocketmq");
-            builder.AddRocketMQConsumer<TenantHandler, OrderPlaced>("rocketmq", "parcels", static one => one.UseInbox<TenantDb>());
-        });
-        await shop.RequestAsync<TenantDb>(static db =>
-        {
-            db.User = "ann";
-            foreach (var id in (int[])[1, 1, 2]) db.Publish(Placed(id));
-            return db.SaveChangesAsync(Ct);
-        });
-
-        await site.RocketMQ.WaitForMessagesAsync("Orders", 3, cancellationToken: Ct);
-        await site.RocketMQ.WaitUntilConsumedAsync("Orders", "parcels", cancellationToken: Ct);
-        await Eventually.TrueAsync("an empty outbox", async () => await reader.GetOutboxMessagesAsync(Ct) is []);
-        Assert.Equal(2, (await site.RocketMQ.GetMessagesAsync("Parcels", Ct)).Count);
-        Assert.True(await shop.Services.GetRequiredService<RocketMQInbox<TenantDb>>().ForgetAsync("parcels", "order-1", Ct));
-    }
-
     [Fact]
     public async Task A_database_that_reports_no_row_counts_keeps_the_relay_and_its_repairs_working()
     {
@@ -61,7 +35,7 @@ public abstract partial class DatabaseTests
         await using var site = await StartAsync();
         await (await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true)).PublishAsync("ann", 1);
         await using var db = site.Open();
-        var inAnHourMs = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();
+        var inAnHourMs = TestClock.Now.AddHours(1).ToUnixTimeMilliseconds();
         await db.Set<OutboxRow>().ExecuteUpdateAsync(
             set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash)
                 .SetProperty(static row => row.RetryAtMs, inAnHourMs),

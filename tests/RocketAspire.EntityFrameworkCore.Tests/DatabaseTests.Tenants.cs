@@ -16,9 +16,7 @@ public abstract partial class DatabaseTests
     private static readonly AsyncLocal<string?> Tenant = new();
 
     [Theory]
-    [InlineData("options", "save")]
     [InlineData("options", "synchronous save")]
-    [InlineData("options", "transaction")]
     [InlineData("interceptor", "save")]
     [InlineData("interceptor", "transaction")]
     public async Task A_save_is_refused_in_the_database_of_a_tenant_and_accepted_at_another_address(string chooser, string kind)

@@ -165,7 +165,7 @@ public abstract partial class DatabaseTests
     public async Task A_backlog_that_takes_too_long_to_count_is_only_degraded()
     {
         await using var site = await StartAsync();
-        var clock = new ManualTimeProvider(DateTimeOffset.UtcNow);
+        var clock = new ManualTimeProvider(TestClock.Now);
         var slow = new BeforeQueries("count(", token =>
         {
             clock.Advance(TimeSpan.FromSeconds(5));
@@ -258,7 +258,7 @@ public abstract partial class DatabaseTests
             DeliverAfter = TimeSpan.FromMilliseconds(1),
         };
         using var request = new Activity("request").AddBaggage("tenant", "north").Start();
-        var (id, began) = ("", DateTimeOffset.UtcNow);
+        var (id, began) = ("", TestClock.Now);
         await shop.SaveAsync(db => id = db.Publish(message));
 
         await shop.WaitForAsync(0);
@@ -271,14 +271,14 @@ public abstract partial class DatabaseTests
         Assert.Equal((request.Id, "tenant=north"), (received.Property("traceparent"), received.Property("baggage")));
         Assert.Equal(2, attempts.Count);
         Assert.Equal((id, attempts[1].DeliverAt), (attempts[0].MessageId, attempts[0].DeliverAt));
-        Assert.InRange(attempts[0].DeliverAt!.Value, began, DateTimeOffset.UtcNow);
+        Assert.InRange(attempts[0].DeliverAt!.Value, began, TestClock.Now);
     }
 
     [Fact]
     public async Task Two_contexts_on_one_database_send_to_two_clusters()
     {
         await using var site = await StartAsync();
-        await using var other = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await using var other = await Site.StartServerAsync();
         var shop = await site.StartAsync(builder =>
         {
             builder.Configuration["ConnectionStrings:other"] = other.ConnectionString;
@@ -328,10 +328,10 @@ public abstract partial class DatabaseTests
     private protected async Task<Site> StartAsync(RocketMQTestServerOptions cluster, bool createsTables = true)
     {
         var useDatabase = await CreateDatabaseAsync();
-        var site = new Site(await RocketMQTestServer.StartAsync(cluster, Ct), useDatabase);
+        var site = new Site(await Site.StartServerAsync(cluster), useDatabase);
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         await using var db = site.Open();
-        if (createsTables) await db.Database.EnsureCreatedAsync(Ct);
+        if (createsTables) await site.CreateTablesAsync();
         // Only a file that EF Core creates gets a write-ahead log. Without one, an insert fails while the relay reads.
         else if (db.Database.IsSqlite()) await db.GetService<IRelationalDatabaseCreator>().CreateAsync(Ct);
         return site;

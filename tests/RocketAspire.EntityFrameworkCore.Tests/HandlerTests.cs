@@ -11,7 +11,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>Which handlers get the service's inbox, and that a handler's work is saved or its delivery fails.</summary>
-[Trait("Run", "Medium")]
 public sealed class HandlerTests : SqliteSite
 {
     private static readonly Dictionary<string, Func<ShopDb, Task>> Endings = new()
@@ -105,29 +104,25 @@ public sealed class HandlerTests : SqliteSite
         Assert.Empty(await KeysAsync());
     }
 
-    [Theory]
-    [InlineData("save", false)]
-    [InlineData("unaccepted save", false)]
-    [InlineData("clear", false)]
-    [InlineData("violated key", false)]
-    [InlineData("conflict", false)]
-    [InlineData("rollback", false)]
-    [InlineData("shared transaction", false)]
-    [InlineData("nothing", true)]
-    [InlineData("message after the save", true)]
-    [InlineData("change after a failure", true)]
-    [InlineData("change after a cancellation", true)]
-    [InlineData("no commit", true)]
-    public async Task A_handler_without_an_inbox_fails_for_changes_that_it_has_not_tried_to_save(string ending, bool fails)
+    [Fact]
+    public async Task A_handler_without_an_inbox_fails_for_changes_that_it_has_not_tried_to_save()
     {
         await using var db = Site.Open();
         await db.InsertOrderAsync(7);
-        await StartAsync(Then(Endings[ending]));
-        await SendAsync(1);
+        var ending = "";
+        await StartAsync(Then(context => Endings[ending](context)));
+        List<string> failed = [];
 
-        var dead = await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct);
-        Assert.Equal(fails ? 1 : 0, dead.Count);
-        Assert.All(dead, static letter => Assert.Contains("AddRocketMQInbox<ShopDb>()", letter.DeadLetterReason));
+        foreach (var (index, name) in Endings.Keys.Index())
+        {
+            ending = name;
+            await SendAsync(index + 1);
+            var dead = await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct);
+            failed.AddRange(dead.Where(letter => letter.Read<OrderPlaced>().Id == index + 1).Select(_ => name));
+            Assert.All(dead, static letter => Assert.Contains("AddRocketMQInbox<ShopDb>()", letter.DeadLetterReason));
+        }
+
+        Assert.Equal(["nothing", "message after the save", "change after a failure", "change after a cancellation", "no commit"], failed);
     }
 
     [Fact]
@@ -140,7 +135,7 @@ public sealed class HandlerTests : SqliteSite
             builder.AddRocketMQConsumer<Rejecter>("rocketmq", group: "billing", topic: "Orders");
         });
         await SendAsync(1);
-        var letter = Assert.Single(await Site.RocketMQ.RunRetriesAsync("Orders", "billing", Eventually.Limit, Ct));
+        var letter = Assert.Single(await Site.RocketMQ.RunRetriesAsync("Orders", "billing", cancellationToken: Ct));
         await Site.RocketMQ.SendAsync(letter.ToMessage(), Ct);
         await Site.RocketMQ.WaitForMessagesAsync("%DLQ%billing", 2, cancellationToken: Ct);
         await Site.RocketMQ.WaitUntilConsumedAsync("Orders", "parcels", cancellationToken: Ct);
@@ -173,7 +168,7 @@ public sealed class HandlerTests : SqliteSite
                 }));
         });
 
-        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("%DLQ%billing", "review", Eventually.Limit, Ct));
+        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("%DLQ%billing", "review", cancellationToken: Ct));
         Assert.Equal(2, deliveries);
         Assert.Equal([1], await Site.ParcelsAsync());
     }
@@ -188,7 +183,7 @@ public sealed class HandlerTests : SqliteSite
         }));
         await SendAsync([.. Enumerable.Range(1, 121)]);
 
-        Assert.Single(await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
+        Assert.Single(await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct));
     }
 
     [Fact]
@@ -204,7 +199,7 @@ public sealed class HandlerTests : SqliteSite
         });
         await SendAsync(1);
 
-        var dead = await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct);
+        var dead = await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct);
         Assert.Contains("unsaved changes in ShopDb", Assert.Single(dead).DeadLetterReason);
         Assert.Empty(await billing.Set<InboxRow>().ToListAsync(Ct));
     }

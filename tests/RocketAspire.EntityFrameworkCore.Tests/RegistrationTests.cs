@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Inbox;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
@@ -45,7 +46,7 @@ public sealed class RegistrationTests
     public async Task An_inbox_that_would_lose_effects_ends_the_start(string mistake, string remedy, bool isForAll = false)
     {
         var builder = Builder();
-        builder.Configuration["ConnectionStrings:cluster"] = $"127.0.0.1:{TestSupport.FreePorts.Next()}";
+        builder.Configuration["ConnectionStrings:cluster"] = $"127.0.0.1:{FreePorts.Next()}";
         builder.Services.AddSingleton(new Script()).AddDbContext<ShopDb>(
             UseSqlite, Enum.TryParse<ServiceLifetime>(mistake, ignoreCase: true, out var lifetime) ? lifetime : ServiceLifetime.Scoped);
         if (mistake == "interface") builder.Services.AddScoped<IShopDb, ShopDb>();
@@ -65,7 +66,7 @@ public sealed class RegistrationTests
     public void A_repeated_message_with_a_delay_keeps_its_id_and_one_with_another_delay_is_new()
     {
         var builder = Builder();
-        var clock = new TestSupport.ManualTimeProvider(DateTimeOffset.UtcNow);
+        var clock = new ManualTimeProvider(TestClock.Now);
         builder.Services.AddSingleton<TimeProvider>(clock).AddDbContext<ShopDb>(UseSqlite);
         builder.AddRocketMQOutbox<ShopDb>("rocketmq");
         using var host = builder.Build();
@@ -157,7 +158,7 @@ public sealed class RegistrationTests
     private static HostApplicationBuilder Builder()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration["ConnectionStrings:rocketmq"] = $"127.0.0.1:{TestSupport.FreePorts.Next()}";
+        builder.Configuration["ConnectionStrings:rocketmq"] = $"127.0.0.1:{FreePorts.Next()}";
         return builder;
     }
 

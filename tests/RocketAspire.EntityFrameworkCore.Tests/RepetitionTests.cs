@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
@@ -20,10 +19,9 @@ public sealed class RepetitionTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        var server = await Site.StartServerAsync();
         _site = new(server, options => options.UseSqlite($"Data Source={_folder["shop.db"]};Pooling=False"));
-        await using var db = _site.Open();
-        await db.Database.EnsureCreatedAsync(Ct);
+        await _site.CreateTablesAsync();
         _shop = await _site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
     }
 

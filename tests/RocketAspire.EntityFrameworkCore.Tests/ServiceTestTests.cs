@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.Testing;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
@@ -46,7 +45,7 @@ public sealed class ServiceTestTests
         await using var connection = new SqliteConnection("Data Source=:memory:");
         await connection.OpenAsync(Ct);
         var useDatabase = DatabaseOn(usesSqlite ? connection : null);
-        await using var site = new Site(await RocketMQTestServer.StartAsync(cancellationToken: Ct), static options => options.UseNpgsql());
+        await using var site = new Site(await Site.StartServerAsync(), static options => options.UseNpgsql());
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         var shop = await site.StartAsync(builder =>
         {

@@ -9,12 +9,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>Imitates habits of SQL Server and its driver on SQLite.</summary>
-[Trait("Run", "Medium")]
 public sealed class SqlServerTests : SqliteSite
 {
     [Fact]
@@ -30,7 +28,7 @@ public sealed class SqlServerTests : SqliteSite
         });
         await Site.RocketMQ.SendAsync(RocketMQMessage.Of("Orders", new OrderPlaced(1)), Ct);
 
-        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
+        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct));
         await using var db = Site.Open();
         Assert.Equal(2, (await db.Orders.SingleAsync(Ct)).Id);
     }

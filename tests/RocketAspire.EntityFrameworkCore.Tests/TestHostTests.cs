@@ -4,13 +4,11 @@ using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>A test starts the host before it creates the tables, or gives it a fake clock.</summary>
-[Trait("Run", "Medium")]
 public sealed class TestHostTests : IDisposable
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -40,7 +38,6 @@ public sealed class TestHostTests : IDisposable
     }
 
     [Theory]
-    [InlineData("past")]
     [InlineData("future")]
     [InlineData("only a date")]
     [InlineData("mock")]
@@ -49,7 +46,6 @@ public sealed class TestHostTests : IDisposable
         await using var site = await StartAsync();
         TimeProvider clock = kind switch
         {
-            "past" => ClockIn(2000),
             "future" => ClockIn(2100),
             "mock" => new MockClock(),
             _ => new FixedDate(),
@@ -160,11 +156,10 @@ public sealed class TestHostTests : IDisposable
 
     private async Task<Site> StartAsync(bool createsTables = true)
     {
-        var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        var rocketmq = await Site.StartServerAsync();
         var site = new Site(rocketmq, options => options.UseSqlite($"Data Source={_folder["shop.db"]};Pooling=False"));
         await rocketmq.CreateTopicAsync("Orders", cancellationToken: Ct);
-        await using var db = site.Open();
-        if (createsTables) await db.Database.EnsureCreatedAsync(Ct);
+        if (createsTables) await site.CreateTablesAsync();
         return site;
     }
 

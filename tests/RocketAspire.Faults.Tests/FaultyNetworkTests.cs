@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Remoting;
@@ -7,14 +6,16 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Faults.Tests;
 
 /// <summary>One side of a real connection passes through the faulty network, the other is a plain socket.</summary>
-[Collection<AloneInTheProcess>]
 public sealed class FaultyNetworkTests : IAsyncDisposable
 {
     // Long enough for bytes to come if they were going to.
     private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(50);
 
-    private readonly FaultyNetwork _network = new(TimeProvider.System);
+    private readonly ManualTimeProvider _time = new();
+    private readonly FaultyNetwork _network;
     private readonly List<IAsyncDisposable> _open = [];
+
+    public FaultyNetworkTests() => _network = new(_time);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -102,15 +103,12 @@ public sealed class FaultyNetworkTests : IAsyncDisposable
     {
         var (here, there) = await ConnectedAsync("n1");
         _network.Change("n1", faults => faults with { DelayMs = 200 });
-        // One after the other they would take 4 s.
-        await Promptly.WithinAsync("20 pieces", TimeSpan.FromSeconds(2), async () =>
-        {
-            var watch = Stopwatch.StartNew();
-            for (byte i = 0; i < 20; i++) Assert.True(here.WriteAsync(new[] { i }, Ct).AsTask().IsCompletedSuccessfully);
-            Assert.Equal(Enumerable.Range(0, 20).Select(i => (byte)i), await ReadAsync(there, 20));
-            Assert.True(watch.ElapsedMilliseconds >= 195, $"they came after {watch.ElapsedMilliseconds} ms");
-            return watch.Elapsed;
-        });
+        for (byte i = 0; i < 20; i++) Assert.True(here.WriteAsync(new[] { i }, Ct).AsTask().IsCompletedSuccessfully);
+        var reading = ReadAsync(there, 20);
+        _time.Advance(TimeSpan.FromMilliseconds(199));
+        await StaysOpenAsync(reading);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal(Enumerable.Range(0, 20).Select(i => (byte)i), await reading);
     }
 
     [Fact]

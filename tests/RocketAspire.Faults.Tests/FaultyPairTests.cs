@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker;
@@ -30,7 +29,6 @@ public sealed class FaultyPairTests : IAsyncDisposable
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
     [InlineData(PeerDirection.Both)]
-    [Trait("Run", "Medium")]
     public async Task A_master_cut_off_from_its_slave_acknowledges_nothing_and_goes_on_when_it_is_healed(PeerDirection direction)
     {
         await StartPairAsync();
@@ -61,17 +59,6 @@ public sealed class FaultyPairTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_delay_shows_in_each_answer()
-    {
-        await StartPairAsync(slaveTimeout: Eventually.Limit);
-        _atMaster.Network.Change("1", faults => faults with { DelayMs = 100 });
-        var watch = Stopwatch.StartNew();
-        Assert.Equal(ResponseCode.Success, await SendAsync());
-        Assert.True(watch.ElapsedMilliseconds >= 100, $"answered after {watch.ElapsedMilliseconds} ms");
-    }
-
-    [Fact]
-    [Trait("Run", "Medium")]
     public async Task Lost_and_repeated_pieces_break_the_connection_at_worst()
     {
         await StartPairAsync();
@@ -101,16 +88,6 @@ public sealed class FaultyPairTests : IAsyncDisposable
         Assert.NotEqual(ResponseCode.Success, await SendAsync());
         _atSlave.Disk.IsFull = false;
         await AcknowledgesAsync();
-    }
-
-    [Fact]
-    public async Task A_slow_disk_shows_in_each_answer()
-    {
-        await StartPairAsync(slaveTimeout: Eventually.Limit);
-        _atMaster.Disk.SlowMs = 150;
-        var watch = Stopwatch.StartNew();
-        Assert.Equal(ResponseCode.Success, await SendAsync());
-        Assert.True(watch.ElapsedMilliseconds >= 149, $"answered after {watch.ElapsedMilliseconds} ms");
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using RocketAspire.Platform;
 using RocketAspire.TestSupport;
 
@@ -8,35 +7,41 @@ namespace RocketAspire.Hosting.Tests;
 /// <summary>The shell that removes what a killed AppHost leaves behind.</summary>
 public sealed class CaretakerTests
 {
-    private const string LastNumber = "/proc/sys/kernel/ns_last_pid";
+    private static readonly string Script = ReadScript();
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task A_process_that_got_the_number_of_a_node_lives_on_and_is_not_waited_for()
+    /// <summary>A folder stands for /proc, and the script counts its pauses instead of making them.</summary>
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(101, false)]
+    public async Task A_node_is_waited_for_and_a_process_that_got_its_number_is_not(int laterStart, bool isWaitedFor)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "only root chooses the number of a process");
-        using var caretaker = Start();
-        using var node = Sleep();
+        Assert.SkipUnless(SystemProcesses.Current.HasShell, "the caretaker is a shell script");
         using var folder = new TemporaryFolder();
-        var store = Directory.CreateDirectory(folder["store"]).FullName;
-        await caretaker.StandardInput.WriteAsync($"process {node.Id}\nfolder {store}\n");
+        Directory.CreateDirectory(folder["proc/self"]);
+        var (node, store) = (Directory.CreateDirectory(folder[$"proc/{Environment.ProcessId}"]).FullName, folder["store"]);
+        Directory.CreateDirectory(store);
+        // The pipe shows when the caretaker has read the first start time.
+        Assert.Equal((0, ""), await Programs.RunAsync(node, null, "mkfifo", "stat"));
+        using var caretaker = Start("sleep() { echo >>pauses; }\n" + Script.Replace("/proc/", "proc/"), folder.Path);
+        await caretaker.StandardInput.WriteAsync($"process {Environment.ProcessId}\nfolder {store}\n");
         await caretaker.StandardInput.FlushAsync(TestContext.Current.CancellationToken);
-        await Eventually.TrueAsync("the caretaker to wait for another line", () => IsReading(caretaker.Id));
-        var started = node.StartTime;
-        await EndAsync(node);
-        using var other = SleepAs(node.Id, started);
+        var change = $"echo '{Stat(100)}' >stat && rm stat && echo '{Stat(laterStart)}' >stat";
+        Assert.Equal((0, ""), await Programs.RunAsync(node, null, "sh", "-c", change));
+
         caretaker.StandardInput.Close();
-        await Eventually.TrueAsync("the folder to be removed", () => !Directory.Exists(store), TimeSpan.FromSeconds(40));
+
         await caretaker.EndedAsync();
-        Assert.False(other.HasExited);
-        await EndAsync(other);
+        Assert.False(Directory.Exists(store));
+        Assert.Equal(isWaitedFor, File.ReadAllLines(folder["pauses"]).Length > 60);
+
+        static string Stat(int start) => $"1 (a) node) {string.Join(' ', Enumerable.Repeat(0, 19))} {start} 0";
     }
 
     [Fact]
     public async Task A_folder_stays_when_a_node_has_failed_in_it()
     {
         Assert.SkipUnless(SystemProcesses.Current.HasShell, "the caretaker is a shell script");
-        using var caretaker = Start();
+        using var caretaker = Start(Script);
         using var folder = new TemporaryFolder();
         using var failed = ScratchFolder.CreateAt(folder["rocketaspire-a"]);
         ScratchFolder.KeepAfterFailure(failed.Path, "a reason");
@@ -47,41 +52,17 @@ public sealed class CaretakerTests
 
         await Eventually.TrueAsync("the later folder to be removed", () => !Directory.Exists(other));
         Assert.True(Directory.Exists(failed.Path));
-        await EndAsync(caretaker);
+        caretaker.Kill();
+        await caretaker.EndedAsync();
     }
 
-    private static Process Start()
+    private static Process Start(string script, string folder = "") =>
+        Process.Start(new ProcessStartInfo("sh", ["-c", script]) { RedirectStandardInput = true, WorkingDirectory = folder })!;
+
+    private static string ReadScript()
     {
         using var script = new StreamReader(
             typeof(RocketMQClusterResource).Assembly.GetManifestResourceStream("RocketAspire.Hosting.Lifetime.caretaker.sh")!);
-        return Process.Start(new ProcessStartInfo("sh", ["-c", script.ReadToEnd()]) { RedirectStandardInput = true })!;
-    }
-
-    private static Process Sleep() => Process.Start("sleep", "600");
-
-    /// <summary>Others may take the number first; it comes free again when they end.</summary>
-    /// <param name="after">Linux counts start times in steps of 10 ms, and only this test reuses a number within one step.</param>
-    private static Process SleepAs(int id, DateTime after)
-    {
-        for (var watch = Stopwatch.StartNew(); watch.Elapsed < TimeSpan.FromMinutes(2);)
-        {
-            File.WriteAllText(LastNumber, (id - 1).ToString(CultureInfo.InvariantCulture));
-            var process = Sleep();
-            if (process.Id == id && process.StartTime > after) return process;
-            process.KillAndWait();
-            process.Dispose();
-        }
-
-        throw new TimeoutException($"another process keeps the number {id}");
-    }
-
-    /// <summary>The call in which the process waits, and its first argument: standard input.</summary>
-    private static bool IsReading(int id) =>
-        File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{id}/syscall")).Split(' ') is [_, "0x0", ..];
-
-    private static async Task EndAsync(Process process)
-    {
-        process.Kill();
-        await process.EndedAsync();
+        return script.ReadToEnd();
     }
 }

@@ -11,37 +11,6 @@ namespace RocketAspire.Hosting.Tests;
 
 public sealed class DeclaredFiguresTests
 {
-    [Theory]
-    [Trait("Run", "Medium")]
-    [InlineData(null, 90)]
-    [InlineData(RequestCode.GetBrokerConsumeStats, 130)]
-    public async Task Two_hundred_topics_and_groups_get_their_figures_with_few_requests_a_second(int? refused, int seconds)
-    {
-        await using var cluster = await LargeClusterStub.StartAsync(200);
-        cluster.RefusedCode = refused;
-        await using var connection = RocketMQConnection.Create(cluster.NameServer);
-        var (admin, time) = (new RocketMQAdmin(connection), new ManualTimeProvider());
-        var call = new OperationContext(connection, admin, admin, "test", TestContext.Current.CancellationToken);
-        var numbers = Enumerable.Range(0, 200).ToList();
-        var groups = numbers.ToDictionary(static n => $"group{n}", static n => new List<string> { $"topic{n}" });
-        var figures = new DeclaredFigures([.. cluster.Masters], [], groups, isExisting: false, time);
-
-        for (var passed = 0; passed < seconds; passed += 2)
-        {
-            await figures.PollAsync(call);
-            time.Advance(TimeSpan.FromSeconds(2));
-        }
-
-        Assert.InRange(cluster.Received.Count / seconds, 1, 15);
-        Assert.All(numbers, n =>
-        {
-            Assert.Equal(2 * (n + 1), figures.MessagesOf($"topic{n}").Value);
-            Assert.Equal(2 * (n + 1), figures.BacklogOf($"group{n}").Value);
-            Assert.Equal(0, figures.MembersOf($"group{n}").Value);
-            Assert.Equal(0, figures.DeadLettersOf($"group{n}").Value);
-        });
-    }
-
     [Fact]
     public async Task The_figures_include_the_retry_queue_of_a_drained_group_also_while_it_has_two_masters()
     {

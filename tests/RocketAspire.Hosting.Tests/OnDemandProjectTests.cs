@@ -56,18 +56,6 @@ public sealed class OnDemandProjectTests : IDisposable
         Assert.False(_project.IsCurrent);
     }
 
-    [Fact]
-    public async Task A_failed_build_returns_its_errors()
-    {
-        Assert.SkipUnless(HasSdk(), "no SDK is installed");
-
-        Assert.Contains("MSB4025", await _project.BuildAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
-        Assert.False(_project.IsCurrent);
-
-        // Under Wine the tests run on a runtime alone.
-        static bool HasSdk() => Directory.Exists(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../sdk"));
-    }
-
     private void Write(string file, DateTime time)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_checkout[file])!);

@@ -9,9 +9,10 @@ public sealed class PortBlockTests
     private const int LinuxEphemeralStart = 32_768;
 
     [Fact]
-    public void Blocks_share_no_port_and_stay_below_the_ephemeral_range()
+    public void Blocks_share_no_port_and_stay_below_the_ports_of_services()
     {
-        var offsets = PortBlock.Offsets(LinuxEphemeralStart).ToList();
+        const int WindowsEphemeralStart = 49_152;
+        var offsets = PortBlock.Offsets(WindowsEphemeralStart).ToList();
         Assert.True(offsets.Count >= 48, $"only {offsets.Count} blocks");
         var owner = new Dictionary<int, int>();
         foreach (var offset in offsets)
@@ -24,7 +25,7 @@ public sealed class PortBlockTests
                 .Concat(((int[])[14911, 8081, 8082, 18888, 18889, 18890]).Select(p => p + offset));
             foreach (var port in ports.Distinct())
             {
-                Assert.InRange(port, 1024, LinuxEphemeralStart - 1);
+                Assert.InRange(port, 1024, PortBlock.End - 1);
                 Assert.True(owner.TryAdd(port, offset), $"port {port} belongs to the blocks {owner.GetValueOrDefault(port)} and {offset}");
             }
         }
@@ -62,7 +63,6 @@ public sealed class PortBlockTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public void AppHosts_avoid_the_ports_of_a_test_server_whose_nodes_do_not_run()
     {
         using var ofTestServer = ReserveForTestServer(first => first < 14_000);
@@ -84,19 +84,6 @@ public sealed class PortBlockTests
         using var block = PortBlock.TryReserve(range.First, range.Blocks, first => PortClaims.IsClaimed(folder, first));
 
         Assert.NotNull(block);
-    }
-
-    [Fact]
-    [Trait("Run", "Medium")]
-    public void An_application_that_never_starts_releases_its_ports()
-    {
-        // The list keeps the garbage collector from releasing them.
-        var clusters = new List<RocketMQClusterResource>();
-
-        while (clusters.Count <= PortBlock.Offsets(LinuxEphemeralStart).Count())
-            TestModel.Model(["--port-offset", "auto"], cluster => clusters.Add(cluster.Resource));
-
-        Assert.All(clusters, cluster => Assert.NotEmpty(cluster.Nodes));
     }
 
     [Fact]

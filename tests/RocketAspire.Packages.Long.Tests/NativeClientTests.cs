@@ -90,24 +90,15 @@ public sealed class NativeClientTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_native_program_sends_and_receives()
     {
         Assert.SkipUnless(Programs.Has("clang") || Programs.Has("gcc"), "native programs need clang or gcc, which isn't installed");
-        await PublishAsync("PublishAot");
+        await Feed.FillAsync(_folder, Feed.Client);
+        await PublishAsync("PublishAot", "true", "net10.0");
         await ForwardOrderAsync("1 broker, dynamic code: False");
     }
 
     [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_trimmed_program_sends_and_receives()
-    {
-        await PublishAsync("PublishTrimmed");
-        await ForwardOrderAsync("1 broker, dynamic code: True");
-    }
-
-    [Fact]
-    [Trait("Run", "Full")]
     public async Task The_manuals_command_packs_everything_and_a_program_for_NET_8_sends_and_receives()
     {
         await Feed.CopySourcesAsync(_folder["source"]);
@@ -122,12 +113,6 @@ public sealed class NativeClientTests : IDisposable
         await ForwardOrderAsync("1 broker, dynamic code: True");
 
         static bool IsProject(string line) => line.Contains(".csproj", StringComparison.Ordinal);
-    }
-
-    private async Task PublishAsync(string how)
-    {
-        await Feed.FillAsync(_folder, Feed.Client);
-        await PublishAsync(how, "true", "net10.0");
     }
 
     private async Task PublishAsync(string how, string value, string framework)

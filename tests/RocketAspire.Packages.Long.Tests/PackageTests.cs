@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Xml.Linq;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Packages;
 
@@ -12,18 +11,6 @@ public sealed class PackageTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
-
-    [Fact]
-    public async Task A_program_that_has_only_the_packed_client_asks_a_name_server()
-    {
-        await Feed.FillAsync(_folder, Feed.Client);
-        WriteConsumer();
-        var built = await Programs.RunAsync(_folder["consumer"], null, "dotnet", "build", "-v", "q", "--nologo");
-        Assert.True(built.Code == 0, built.Output);
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
-        var ended = await Programs.RunAsync(_folder["consumer"], null, "dotnet", "bin/Debug/net10.0/Consumer.dll", server.ConnectionString);
-        Assert.Equal((0, "brokers: 1\n"), ended);
-    }
 
     [Fact]
     public async Task The_hosting_package_carries_the_server_and_tells_an_AppHost_where_it_is()
@@ -109,13 +96,4 @@ public sealed class PackageTests : IDisposable
     /// <summary>A launcher or a native library for Linux (ELF) or macOS (Mach-O).</summary>
     private static bool IsUnixBinary(string path) =>
         File.ReadAllBytes(path) is [0x7F, (byte)'E', (byte)'L', (byte)'F', ..] or [0xCF, 0xFA, 0xED, 0xFE, ..];
-
-    private void WriteConsumer() =>
-        new OutsideProject("consumer/Consumer.csproj", "RocketAspire.Client").Write(_folder, """
-            using RocketAspire.Client;
-
-            await using var connection = RocketMQConnection.Create(args[0]);
-            var cluster = await new RocketMQAdmin(connection).GetClusterInfoAsync();
-            Console.WriteLine($"brokers: {cluster.BrokerAddrTable.Count}");
-            """);
 }

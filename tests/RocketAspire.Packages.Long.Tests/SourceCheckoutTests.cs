@@ -11,7 +11,6 @@ public sealed class SourceCheckoutTests
     private static readonly Dictionary<string, string> Variables = new() { ["MSBUILDDISABLENODEREUSE"] = "1" };
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task An_AppHost_that_imports_the_checkout_starts_a_cluster()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the test ends the AppHost with a signal");

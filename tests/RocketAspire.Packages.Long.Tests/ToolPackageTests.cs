@@ -22,7 +22,8 @@ public sealed class ToolPackageTests : IDisposable
             "--source", _folder["feed"]);
         Assert.True(code == 0, output);
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
-        (code, output) = await Programs.RunAsync(_folder.Path, null, _folder["tools/rocketmq"], "topic", "create", "Orders", "-n", server.ConnectionString);
+        (code, output) = await Programs.RunAsync(
+            _folder.Path, null, _folder["tools/rocketmq"], "topic", "create", "Orders", "-n", server.ConnectionString);
         Assert.True(code == 0, output);
         Assert.Contains("created topic Orders", output, StringComparison.Ordinal);
     }

@@ -31,7 +31,6 @@ public sealed partial class TutorialTests : IDisposable
     [Theory]
     [InlineData("bash", "bash")]
     [InlineData("pwsh", "powershell")]
-    [Trait("Run", "Full")]
     public async Task Each_step_does_what_the_page_says(string shell, string language)
     {
         Programs.Need(shell, "it runs the commands of the tutorial");
@@ -60,6 +59,8 @@ public sealed partial class TutorialTests : IDisposable
 
     private async Task StepAsync(string shell, string command, string[] expected)
     {
+        // The solution's tests take minutes, and their commands are the same in both shells.
+        if (shell == "pwsh" && !OperatingSystem.IsWindows() && command.StartsWith("dotnet test", StringComparison.Ordinal)) return;
         var since = Stopwatch.StartNew();
         if (command == Pack)
         {

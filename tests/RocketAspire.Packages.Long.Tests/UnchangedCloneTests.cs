@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>New warnings and a newer .NET come without a commit, and must not stop a user.</summary>
-[Trait("Run", "Long")]
 public sealed class UnchangedCloneTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

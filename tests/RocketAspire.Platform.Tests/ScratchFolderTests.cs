@@ -48,7 +48,6 @@ public sealed class ScratchFolderTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_run_removes_its_folder_while_other_runs_look_for_abandoned_ones()
     {
         using var done = new CancellationTokenSource();
@@ -115,7 +114,6 @@ public sealed class ScratchFolderTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public void The_folder_of_another_user_stays()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "only root on Linux meets folders of other users");

@@ -51,7 +51,6 @@ public sealed class LiteTopicTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_message_that_is_put_off_comes_again_as_the_same_attempt()
     {
         var (topic, group) = (New("Chats"), New("Readers"));
@@ -131,7 +130,6 @@ public sealed class LiteTopicTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_was_started_anew_hears_the_subscriptions_again()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 1);

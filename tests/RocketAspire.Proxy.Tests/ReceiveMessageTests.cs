@@ -8,13 +8,14 @@ namespace RocketAspire.Proxy.Tests;
 
 public sealed class ReceiveMessageTests(SharedCluster shared)
 {
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
     private readonly ProxyCluster _cluster = shared.Cluster;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Where_nothing_comes_that_is_the_answer()
     {
-        using var caller = new Caller(_cluster.Proxy);
+        using var caller = new Caller(await _cluster.StartProxyAsync(WithShortPolls));
         var (status, messages, hasTime) = await caller.ReceiveAsync(
             Caller.Receive(await _cluster.TopicAsync(), await _cluster.GroupAsync())
         );
@@ -24,10 +25,9 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
 
     /// <summary>The official .NET client ends its receiving at any other answer.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_that_its_first_message_will_make_has_no_messages_yet()
     {
-        using var caller = new Caller(_cluster.Proxy);
+        using var caller = new Caller(await _cluster.StartProxyAsync(WithShortPolls));
         var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive($"Unborn-{Guid.NewGuid():N}", await _cluster.GroupAsync()));
         Assert.Equal((Code.MessageNotFound, "no new message"), (status.Code, status.Message));
         Assert.Empty(messages);
@@ -43,7 +43,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_is_acknowledged_does_not_come_again_and_the_rest_does()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -69,7 +68,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Invisibility_is_changed_and_the_handle_with_it()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -160,7 +158,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task After_the_last_attempt_a_message_goes_to_the_dead_letters()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -180,10 +177,9 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task An_ordered_group_gets_the_next_only_when_those_before_are_done()
     {
-        using var caller = new Caller(_cluster.Proxy);
+        using var caller = new Caller(await _cluster.StartProxyAsync(WithShortPolls));
         var topic = await _cluster.TopicAsync("FIFO");
         var group = await _cluster.GroupAsync(static config => config with { ConsumeMessageOrderly = true });
         for (var i = 0; i < 3; i++) await caller.SentAsync(Caller.Text(topic, $"m{i}", static system => system.MessageGroup = "g"));
@@ -284,6 +280,26 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         }
     }
 
+    [Fact]
+    public async Task A_waiting_consumer_gets_a_new_message()
+    {
+        using var caller = new Caller(shared.Cluster.Proxy);
+        var topic = await shared.Cluster.TopicAsync();
+        var waiting = caller.ReceiveAsync(
+            Caller.Receive(topic, await shared.Cluster.GroupAsync(), static request =>
+                request.LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(15))
+            )
+        );
+        await Task.WhenAny(waiting, Task.Delay(300, ProxyCluster.Ct));
+        Assert.False(waiting.IsCompleted);
+        await caller.SentAsync(Caller.Text(topic, "now"));
+        var (status, messages, hasTime) = await waiting;
+        Assert.Equal((Code.Ok, true, "now"), (status.Code, hasTime, Assert.Single(messages).Body.ToStringUtf8()));
+    }
+
+    private static ProxyOptions WithShortPolls(ProxyOptions options) =>
+        options with { Limits = new() { MinPollingTime = Second, MaxPollingTime = Second } };
+
     private static void Briefly(ReceiveMessageRequest request) =>
         request.InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(10));
 
@@ -304,27 +320,4 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
                 InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(seconds)),
             },
             caller.Options());
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime(SharedCluster shared)
-    {
-        [Fact]
-        public async Task A_waiting_consumer_gets_a_new_message_at_once()
-        {
-            using var caller = new Caller(shared.Cluster.Proxy);
-            var topic = await shared.Cluster.TopicAsync();
-            var waiting = caller.ReceiveAsync(
-                Caller.Receive(topic, await shared.Cluster.GroupAsync(), static request =>
-                    request.LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(15))
-                )
-            );
-            await Task.WhenAny(waiting, Task.Delay(300, ProxyCluster.Ct));
-            Assert.False(waiting.IsCompleted);
-            var sentAt = DateTime.UtcNow;
-            await caller.SentAsync(Caller.Text(topic, "now"));
-            var (status, messages, hasTime) = await waiting;
-            Assert.Equal((Code.Ok, true, "now"), (status.Code, hasTime, Assert.Single(messages).Body.ToStringUtf8()));
-            Assert.True(DateTime.UtcNow - sentAt < TimeSpan.FromSeconds(5), $"took {DateTime.UtcNow - sentAt}");
-        }
-    }
 }

@@ -38,7 +38,6 @@ public sealed class RemotingConsumerTests(SharedCluster shared) : IAsyncDisposab
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_member_without_heartbeats_loses_its_connection()
     {
         var proxy = await _cluster.StartProxyAsync(static options => options with { ClientTimeout = TimeSpan.FromSeconds(2) });

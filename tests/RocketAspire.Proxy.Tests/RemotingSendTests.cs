@@ -110,7 +110,6 @@ public sealed class RemotingSendTests(SharedCluster shared) : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_commit_counts_only_as_the_answer_to_a_check()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 1, "transactionTimeOut=3000\ntransactionCheckMax=1000");

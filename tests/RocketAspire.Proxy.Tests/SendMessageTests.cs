@@ -202,7 +202,6 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_delayed_message_comes_in_its_time()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -221,7 +220,6 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_recalled_message_does_not_come()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -249,7 +247,6 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_first_message_makes_its_topic_and_says_what_it_takes()
     {
         using var caller = new Caller(_cluster.Proxy);

@@ -19,7 +19,6 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
     private readonly ProxyCluster _cluster = shared.Cluster;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Wrong_input_is_a_status_and_each_is_written_down()
     {
         await _cluster.Admin.Topics.CreateOrUpdateAsync(

@@ -192,7 +192,6 @@ public sealed class TelemetryTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_a_push_consumer_held_comes_again_when_it_has_left()
     {
         var proxy = await _cluster.StartProxyAsync(static options => options with { RenewInterval = TimeSpan.FromMilliseconds(100) });

@@ -28,7 +28,6 @@ public sealed class TransactionTests(SharedCluster shared)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_client_is_asked_about_what_it_did_not_end()
     {
         using var caller = new Caller(_cluster.Proxy, "orphanage");

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 
@@ -137,19 +136,7 @@ public sealed class AccessTests : IDisposable
             File.ReadAllText(_folder["out/topics.yml"]));
     }
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task Kustomize_makes_a_Secret_of_the_environment_file()
-    {
-        Programs.Need("kubectl", "the kustomization isn't built");
-        Publish("out", "kubernetes", Protect);
-        var (code, output) = await Programs.RunAsync(_folder["out"], null, "kubectl", "kustomize");
-        Assert.True(code == 0, output);
-        Assert.Contains("ROCKETMQ_NODES_SECRET: " + Convert.ToBase64String("a-secret-of-the-test"u8), output, StringComparison.Ordinal);
-        Assert.Equal(Secret, SecretsFile.Read(_folder["out"])[PublishedSecrets.SecretVariable]);
-    }
-
-    private static void Protect(IResourceBuilder<RocketMQClusterResource> cluster)
+    internal static void Protect(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         var app = cluster.ApplicationBuilder;
         app.Configuration["Parameters:rocketmq-nodes-secret"] = app.Configuration["Parameters:rocketmq-service-shop-secret"] = Secret;

@@ -55,7 +55,6 @@ public sealed class GeneratedKeysTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Medium")]
     public void Each_release_has_a_setter_for_each_key_that_it_gets()
     {
         var setters = (

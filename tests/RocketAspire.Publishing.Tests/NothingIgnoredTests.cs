@@ -103,8 +103,7 @@ public sealed class NothingIgnoredTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
-    [Trait("Run", "Long")]
+    [InlineData("compose")]
     public void Each_switch_and_call_has_an_effect_or_is_named(string kind)
     {
         var usual = Publish(kind, [], null).Files;

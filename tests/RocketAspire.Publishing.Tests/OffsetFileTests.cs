@@ -9,25 +9,23 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Each way to start Apache's broker gives it the offsets of its last run, in the file that <c>enableLmq</c> selects.</summary>
-[Trait("Run", "Medium")]
 public sealed class OffsetFileTests : IDisposable
 {
     private const string Plain = "consumerOffset.json";
     private const string Lmq = "lmqConsumerOffset.json";
 
-    /// <summary>The store's files, each with its age in seconds, and the one whose offsets the broker must get.</summary>
-    private static readonly (bool HasLmq, (string Name, int Age)[] Files, string? Expected)[] Cases =
+    private static readonly Case[] Cases =
     [
-        (true, [], null),
-        (true, [(Plain, 0)], Plain),
-        (true, [(Plain + ".bak", 0)], Plain + ".bak"),
-        (true, [(Plain, 600), (Lmq, 0)], Lmq),
-        (true, [(Plain, 600), (Lmq + ".bak", 0)], Lmq + ".bak"),
-        (true, [(Plain, 0), (Lmq, 1)], Lmq),
-        (true, [(Plain, 0), (Lmq, 600)], Plain),
-        (false, [(Lmq, 0)], Lmq),
-        (false, [(Plain, 600), (Lmq, 0)], Lmq),
-        (false, [(Plain, 0), (Lmq, 600)], Plain),
+        new(true, [], null),
+        new(true, [(Plain, 0)], Plain),
+        new(true, [(Plain + ".bak", 0)], Plain + ".bak"),
+        new(true, [(Plain, 600), (Lmq, 0)], Lmq),
+        new(true, [(Plain, 600), (Lmq + ".bak", 0)], Lmq + ".bak"),
+        new(true, [(Plain, 0), (Lmq, 1)], Lmq),
+        new(true, [(Plain, 0), (Lmq, 600)], Plain),
+        new(false, [(Lmq, 0)], Lmq),
+        new(false, [(Plain, 600), (Lmq, 0)], Lmq),
+        new(false, [(Plain, 0), (Lmq, 600)], Plain),
     ];
 
     private readonly TemporaryFolder _folder = new();
@@ -45,12 +43,15 @@ public sealed class OffsetFileTests : IDisposable
         Dictionary<string, string> environment =
             new() { ["HOME"] = _folder.Path, ["ROCKETMQ_HOME"] = _folder["rocketmq"], ["POD_IP"] = "127.0.0.1" };
 
-        await AssertCasesAsync(Store, async hasLmq =>
+        await AssertCasesAsync(Store, [Cases[1], Cases[7]], hasLmq => RunAsync(hasLmq, "run-node.sh", "mqbroker", "-c", "broker.conf"));
+        await AssertCasesAsync(Store, Cases, hasLmq => RunAsync(hasLmq, "-c", ". ./access.sh && carry_offsets broker.conf"));
+
+        async Task RunAsync(bool hasLmq, params string[] words)
         {
             File.WriteAllText(_folder["broker.conf"], Settings(hasLmq));
-            var (code, output) = await Programs.RunAsync(_folder.Path, environment, "sh", "run-node.sh", "mqbroker", "-c", "broker.conf");
+            var (code, output) = await Programs.RunAsync(_folder.Path, environment, "sh", words);
             Assert.True(code == 0, output);
-        });
+        }
     }
 
     [Fact]
@@ -62,7 +63,8 @@ public sealed class OffsetFileTests : IDisposable
         Dictionary<string, string> environment = new() { ["PREFIX"] = _folder["root"], ["ROCKETMQ_HOME"] = _folder["rocketmq"] };
         Assert.Equal(0, (await Programs.RunAsync(host, environment, "sh", "install.sh")).Code);
 
-        await AssertCasesAsync(Store, async hasLmq =>
+        // Containers run the same function, with all cases.
+        await AssertCasesAsync(Store, Cases[1..2], async hasLmq =>
         {
             File.WriteAllText(conf, Settings(hasLmq));
             var (code, output) = await Programs.RunAsync(host, null, "sh", "run-node.sh", "mqbroker", conf);
@@ -71,7 +73,7 @@ public sealed class OffsetFileTests : IDisposable
     }
 
     [Fact]
-    public Task An_AppHost_carries_the_offsets_over() => AssertCasesAsync(_folder["data/broker-a/store"], hasLmq =>
+    public Task An_AppHost_carries_the_offsets_over() => AssertCasesAsync(_folder["data/broker-a/store"], Cases, hasLmq =>
     {
         // Without its file of the earlier case, the broker would keep enableLmq.
         File.Delete(_folder["data/broker-a/broker.conf"]);
@@ -96,10 +98,10 @@ public sealed class OffsetFileTests : IDisposable
         Assert.Equal(kept.Write(), File.ReadAllText(_folder["data/broker-a/broker.conf"]));
     }
 
-    private static async Task AssertCasesAsync(string store, Func<bool, Task> start)
+    private static async Task AssertCasesAsync(string store, Case[] cases, Func<bool, Task> start)
     {
         var config = Path.Combine(store, "config");
-        foreach (var (hasLmq, files, expected) in Cases)
+        foreach (var (hasLmq, files, expected) in cases)
         {
             Directory.CreateDirectory(config);
             foreach (var (name, age) in files)
@@ -139,4 +141,7 @@ public sealed class OffsetFileTests : IDisposable
         Directory.CreateDirectory(_folder["rocketmq/bin"]);
         foreach (var launcher in (string[])["mqnamesrv", "mqbroker"]) File.WriteAllText(_folder["rocketmq/bin/" + launcher], "exit 0\n");
     }
+
+    /// <summary>The store's files, each with its age in seconds, and the one whose offsets the broker must get.</summary>
+    private sealed record Case(bool HasLmq, (string Name, int Age)[] Files, string? Expected);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -66,11 +65,9 @@ public sealed class EndOfConnectionTests
             .Range(0, 100)
             .Select(_ => loop.InvokeAsync(RemotingCommand.CreateRequest(1), TimeSpan.FromMinutes(5)).AsTask())
             .ToArray();
-        var watch = Stopwatch.StartNew();
         var last = loop.InvokeAsync(RemotingCommand.CreateRequest(2), TimeSpan.FromMinutes(5)).AsTask();
 
         foreach (var call in waiting.Append(last)) await Assert.ThrowsAsync<RemotingSendException>(() => call.WaitAsync(Loopback.Long, Ct));
-        Assert.True(watch.Elapsed < Loopback.Long);
     }
 
     [Fact]

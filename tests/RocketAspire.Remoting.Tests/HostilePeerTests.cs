@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Remoting.Tests;
 
 /// <summary>Some of these measure the memory of the process, to which other tests would add theirs.</summary>
-[Collection<AloneInTheProcess>]
+[TestClass(DisableParallelization = true)]
 public sealed class HostilePeerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Remoting.Tests;
 
 /// <summary>Peers that send requests and don't read the answers share one limit of memory, and don't delay other peers.</summary>
-[Collection<AloneInTheProcess>]
+[TestClass(DisableParallelization = true)]
 public sealed class OutputBudgetTests
 {
     private const int Big = 9002;

@@ -170,7 +170,6 @@ public sealed class TlsTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task Half_a_handshake_delays_no_other_client_and_ends_with_the_server()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);

@@ -15,7 +15,7 @@ public sealed class CoverageTests
     /// <summary>Types and members that no scenario uses, with the reason.</summary>
     private static readonly Dictionary<string, string> Exceptions = new(StringComparer.Ordinal)
     {
-        [nameof(ControllerAdmin)] = "the scenarios' clusters have no controller; RocketAspire.NodeProcesses.Tests cover it on the engine",
+        [nameof(ControllerAdmin)] = "the scenarios' clusters have no controller; RocketAspire.NodeProcesses.Long.Tests cover it on the engine",
     };
 
     private static readonly Dictionary<short, OperandType> Operands = typeof(OpCodes).GetFields()

@@ -2,13 +2,13 @@ using RocketAspire.Scenarios.Tests.Harness;
 
 namespace RocketAspire.Scenarios.Tests;
 
-/// <summary>Runs the scenarios on the embedded engine and compares them with the table. Each class runs beside the others.</summary>
+/// <summary>Runs the scenarios on the embedded engine and compares them with the table.</summary>
+/// <remarks>A journey does so with the default behaviour, and long tests with each value of <c>behaveLike</c>.</remarks>
 public abstract class EngineTests(string? behaveLike, string release, bool throughProxy = false)
 {
     [Fact]
     public async Task The_scenarios_have_the_results_of_the_table()
     {
-        Assert.SkipWhen(Cluster.FromEnvironment() is not null, "ROCKETMQ_NAMESRV names another cluster");
         var cancellationToken = TestContext.Current.CancellationToken;
         var outcomes = await Task.WhenAll(Enum.GetValues<Setup>().Select(async setup =>
         {
@@ -35,21 +35,4 @@ public abstract class EngineTests(string? behaveLike, string release, bool throu
             after.Topics.Except(before.Topics), static topic => Assert.StartsWith("RMQ_SYS_", topic, StringComparison.OrdinalIgnoreCase));
         return outcomes;
     }
-
-    public sealed class ByDefault() : EngineTests(null, "5.3.3");
-
-    [Trait("Run", "Long")]
-    public sealed class Like49() : EngineTests("4.9", "4.9.8");
-
-    [Trait("Run", "Long")]
-    public sealed class Like53() : EngineTests("5.3", "5.3.3");
-
-    [Trait("Run", "Long")]
-    public sealed class Like53ThroughProxy() : EngineTests("5.3", "5.3.3", throughProxy: true);
-
-    [Trait("Run", "Long")]
-    public sealed class Like55() : EngineTests("5.5", UnrecordedRelease.Name);
-
-    [Trait("Run", "Full")]
-    public sealed class Like55ThroughProxy() : EngineTests("5.5", UnrecordedRelease.Name, throughProxy: true);
 }

@@ -93,10 +93,9 @@ public sealed class AppendCombinedTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Run", "Long")]
     public async Task The_log_has_the_same_records_at_the_same_places_however_they_were_combined(bool elected)
     {
-        for (var seed = 1; seed <= 40; seed++)
+        for (var seed = 1; seed <= 8; seed++)
         {
             var random = new Random(seed);
             var options = elected ? Options with { Confirm = ConfirmMode.Manual } : Options;

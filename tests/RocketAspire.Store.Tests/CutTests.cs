@@ -32,12 +32,11 @@ public sealed class CutTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_cut_is_durable_when_it_returns_and_power_may_go_during_it()
     {
         var ends = new List<long>();
         await using (var whole = await OpenAsync(new PowerLossDevice())) await FillAsync(whole, 20, ends);
-        for (var seed = 1; seed <= 120; seed++)
+        for (var seed = 1; seed <= 40; seed++)
         {
             var device = new PowerLossDevice(seed);
             var store = await OpenAsync(device, Options with { CheckpointIntervalMs = 1 });

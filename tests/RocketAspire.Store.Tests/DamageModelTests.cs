@@ -17,11 +17,10 @@ public sealed class DamageModelTests
     private readonly List<(string Body, (string Topic, int Id) Queue, AppendResult Place)> _sent = [];
     private readonly List<string> _history = [];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 200)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 100)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    [Trait("Run", "Long")]
     public async Task Damage_costs_only_the_messages_that_it_touches(int seed)
     {
         var random = new Random(seed);

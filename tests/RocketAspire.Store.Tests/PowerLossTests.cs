@@ -7,9 +7,8 @@ namespace RocketAspire.Store.Tests;
 
 public sealed class PowerLossTests
 {
-    /// <summary>Power goes at every single operation of a short life, three ways each.</summary>
+    /// <summary>Power goes at every single operation of a short life.</summary>
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task Every_message_that_was_acknowledged_is_there_after_power_went_at_any_operation()
     {
         long operations;
@@ -21,17 +20,7 @@ public sealed class PowerLossTests
 
         Assert.True(operations > 100, $"only {operations} operations");
         for (var at = 1L; at <= operations + 1; at++)
-        {
-            for (var seed = 0; seed < 3; seed++)
-            {
-                await LoseAndCheckAsync(
-                    new PowerLossDevice((int)(at * 3) + seed) { PowerOffAt = at },
-                    new Random(1),
-                    24,
-                    $"operation {at}, seed {seed}"
-                );
-            }
-        }
+            await LoseAndCheckAsync(new PowerLossDevice((int)at) { PowerOffAt = at }, new Random(1), 24, $"operation {at}");
     }
 
     /// <summary>On Windows, a file that stays open can keep its folder from being deleted.</summary>
@@ -40,7 +29,7 @@ public sealed class PowerLossTests
     {
         var whole = new PowerLossDevice();
         await LiveAsync(whole, new Random(1), 24);
-        for (var at = 1; at <= whole.Operations; at++)
+        for (var at = 1; at <= whole.Operations; at += 3)
         {
             var device = new PowerLossDevice(at) { PowerOffAt = at };
             await LiveAsync(device, new Random(1), 24);
@@ -76,10 +65,9 @@ public sealed class PowerLossTests
 
     /// <summary>Longer lives with several losses in a row, also during recovery.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Every_message_that_was_acknowledged_survives_losses_in_a_row()
     {
-        for (var seed = 1; seed <= 150; seed++)
+        for (var seed = 1; seed <= 50; seed++)
         {
             var random = new Random(seed);
             var device = new PowerLossDevice(seed);

@@ -21,6 +21,10 @@ public sealed class QueueFlipTests
     /// </summary>
     private static readonly int[] Bits = [0, 1, 51, 55, 63, 64, 65, 87, 95, 96, 128, 159];
 
+    /// <summary>The entries at the ends of the queue, of a queue file, and of what a cut keeps.</summary>
+    private static readonly int[] Edges =
+        [0, EntriesInFile - 1, EntriesInFile, (Messages / 2) - 1, Messages / 2, Messages - 2, Messages - 1];
+
     // The hashes of the two tags differ in one bit.
     private static readonly string[] Tags = ["TagB", "TagC"];
 
@@ -31,13 +35,11 @@ public sealed class QueueFlipTests
 
     [Theory]
     [MemberData(nameof(Readers))]
-    [Trait("Run", "Long")]
     public Task A_bit_that_flips_between_two_runs_changes_no_answer(string reader) => FlipEachAsync(reader, keepsMark: true);
 
     [Theory]
     [InlineData("all")]
     [InlineData("tag")]
-    [Trait("Run", "Long")]
     public Task A_store_without_our_restart_point_survives_it_too(string reader) => FlipEachAsync(reader, keepsMark: false);
 
     [Fact]
@@ -110,7 +112,8 @@ public sealed class QueueFlipTests
         if (!keepsMark) disk.DeleteFile(Mark);
         var sound = await AnswerAsync(disk.ProcessKilled());
         // A hash that turns into the wanted one is like a collision of hashes, for which clients compare the tag itself.
-        foreach (var (entry, bit) in Flips(Messages).Where(flip => reader != "tag" || flip.Bit != Bits[^1] || flip.Entry % 2 == 0))
+        var flips = Flips(Messages).Where(flip => reader != "tag" || flip.Bit != Bits[^1] || flip.Entry % 2 == 0);
+        foreach (var (entry, bit) in flips.Where(static flip => Edges.Contains(flip.Entry)))
         {
             var damaged = disk.ProcessKilled();
             Flip(damaged, entry, bit);

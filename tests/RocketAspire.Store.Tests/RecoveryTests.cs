@@ -202,18 +202,21 @@ public sealed class RecoveryTests
     [Fact]
     public async Task A_smaller_maxMessageSize_loses_no_larger_message_of_before()
     {
+        // Larger than the room for properties that a record has beside the limit.
+        var large = new string('x', 100_000);
+        var options = Options with { CommitLogFileSizeBytes = 1 << 20, MaxMessageSizeBytes = large.Length };
         var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
-        await store.StoreAsync(Message(new string('x', 2000)));
+        var store = await OpenAsync(device, options);
+        await store.StoreAsync(Message(large));
         await store.StoreAsync(Message("small"));
         var killed = device.ProcessKilled();
         await store.DisposeAsync();
 
         foreach (var disk in (PowerLossDevice[])[device, killed])
         {
-            await using var again = await OpenAsync(disk, Options with { MaxMessageSizeBytes = 100 });
-            Assert.Equal([new string('x', 2000), "small"], again.Bodies());
-            Assert.Equal(AppendStatus.MessageTooLarge, again.Append(Message(new string('x', 2000))).Status);
+            await using var again = await OpenAsync(disk, options with { MaxMessageSizeBytes = 100 });
+            Assert.Equal([large, "small"], again.Bodies());
+            Assert.Equal(AppendStatus.MessageTooLarge, again.Append(Message(large)).Status);
         }
     }
 

@@ -61,7 +61,6 @@ public sealed class TermGateTests
     /// Else a follower that ends where the last leader had room for a small record would hold a blank of the same term in its place.
     /// </summary>
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_marker_fits_wherever_a_record_of_the_last_term_could_have_stood()
     {
         for (var size = 0; size < 400; size++)

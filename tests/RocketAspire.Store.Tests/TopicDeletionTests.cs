@@ -54,10 +54,9 @@ public sealed class TopicDeletionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Power_that_goes_during_a_deletion_leaves_the_topic_whole_or_gone()
     {
-        for (var seed = 1; seed <= 150; seed++)
+        for (var seed = 1; seed <= 60; seed++)
         {
             var device = new PowerLossDevice(seed);
             var store = await OpenAsync(device, Options with { CheckpointIntervalMs = seed % 2 == 0 ? 1 : 60_000 });

@@ -15,7 +15,6 @@ public sealed class WithoutSparseFilesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_store_with_default_sizes_and_a_hundred_topics_takes_little_more_than_the_slots_of_its_index()
     {
         await using (var store = await OpenAsync(_device, Defaults))

@@ -30,7 +30,6 @@ public sealed class ZeroedRoomTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    [Trait("Run", "Long")]
     public async Task Zeros_replace_no_message_of_concurrent_senders_and_a_loss_of_power_takes_none(int seed)
     {
         var device = new PowerLossDevice(seed);

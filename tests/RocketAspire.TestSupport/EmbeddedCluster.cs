@@ -4,6 +4,7 @@ using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport.Disks;
 using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.TestSupport;
@@ -21,6 +22,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
 
         """;
 
+    private readonly TimeProvider _time = TestClock.Current;
     private readonly TemporaryFolder _folder = new();
     private readonly InProcessCluster _nodes;
     private readonly RocketMQConnection _connection;
@@ -29,8 +31,9 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     private EmbeddedCluster(string extra, IEnumerable<string> brokers)
     {
         var plan = TestPlans.Of(brokers.Select(TestPlans.Master), Settings + extra) with { ClusterName = "Embedded" };
-        _nodes = new InProcessCluster(PlacedCluster.InFreeBlock(plan, _folder.Path), new());
-        _connection = new(new RocketMQClientOptions { NameServers = [NameServers], RequestTimeout = Eventually.Limit });
+        var options = new InProcessOptions { Time = _time, NameServerTime = _time, Device = static _ => new UnsyncedDevice() };
+        _nodes = new(PlacedCluster.InFreeBlock(plan, _folder.Path), options);
+        _connection = new(new RocketMQClientOptions { NameServers = [NameServers], RequestTimeout = Eventually.Limit, Time = _time });
         Admin = new RocketMQAdmin(_connection);
     }
 
@@ -70,7 +73,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     public async Task StartBrokerAsync(string name)
     {
         await _nodes[name].StartAsync(Ct);
-        await Broker(name).Registered.WaitAsync(Eventually.Limit, Ct);
+        await Broker(name).Registered.WaitAsync(Eventually.Limit, _time, Ct);
     }
 
     public Task StopBrokerAsync(string name) => _nodes[name].StopAsync();
@@ -153,6 +156,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         {
             NameServers = NameServers,
             Group = group,
+            Time = _time,
             RouteInterval = TimeSpan.FromSeconds(1),
             HeartbeatInterval = TimeSpan.FromSeconds(5),
         };
@@ -163,6 +167,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         NameServers = NameServers,
         Group = group ?? $"group-{Guid.NewGuid():N}",
         Subscriptions = [topic],
+        Time = _time,
         ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
         RouteInterval = TimeSpan.FromSeconds(1),
         HeartbeatInterval = TimeSpan.FromSeconds(5),

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RocketAspire.TestSupport;
 
 /// <summary>Waits for what must happen soon, instead of sleeping for how long it might take.</summary>
@@ -13,7 +11,7 @@ public static class Eventually
 
     /// <param name="what">What is waited for, in words for the failure.</param>
     /// <param name="condition">Asked every few milliseconds; less often in a long wait, since questions take processor time.</param>
-    /// <param name="limit">Longest wait; <see cref="Limit"/> when not given.</param>
+    /// <param name="limit">Longest wait on the <see cref="TestClock"/>; <see cref="Limit"/> when not given.</param>
     /// <exception cref="TimeoutException">It didn't happen; the message says what.</exception>
     public static Task TrueAsync(string what, Func<bool> condition, TimeSpan? limit = null) =>
         TrueAsync(what, () => Task.FromResult(condition()), limit);
@@ -21,12 +19,13 @@ public static class Eventually
     /// <inheritdoc cref="TrueAsync(string, Func{bool}, TimeSpan?)"/>
     public static async Task TrueAsync(string what, Func<Task<bool>> condition, TimeSpan? limit = null)
     {
-        var watch = Stopwatch.StartNew();
+        var clock = TestClock.Current;
+        var began = clock.GetTimestamp();
         while (!await condition())
         {
-            if (watch.Elapsed > (limit ?? Limit))
-                throw new TimeoutException($"waited {watch.Elapsed.TotalSeconds:0.0} s in vain for: {what}");
-            await Task.Delay((int)Math.Clamp(watch.ElapsedMilliseconds / 20, 5, 50));
+            var waited = clock.GetElapsedTime(began);
+            if (waited > (limit ?? Limit)) throw new TimeoutException($"waited {waited.TotalSeconds:0.0} s in vain for: {what}");
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 20, 5, 50)), clock);
         }
     }
 }

@@ -1,21 +1,20 @@
 using System.Diagnostics;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Local;
 
 namespace RocketAspire.TestSupport;
 
 /// <summary>Ports of 127.0.0.1 for servers that a test starts a moment later.</summary>
 /// <remarks>
 /// They come from blocks that this process reserves until it ends, so a server that a test stops and starts again finds its port free. The
-/// range lies above those of clusters and below the ports that systems give to outgoing connections.
+/// range lies between the two ranges of test servers.
 /// </remarks>
 public static class FreePorts
 {
-    private const int First = 29_900;
-    private const int Blocks = 56;
+    private static readonly PortRange Usual = new(22_000, 80);
 
-    // For a machine that runs many test processes at once. These blocks lie between the two ranges of test servers.
-    private const int FirstSpare = 22_000;
-    private const int SpareBlocks = 80;
+    // For a machine that runs many test processes at once.
+    private static readonly PortRange Spare = PortRange.Default;
 
     private const int BlockSize = PortBlock.Size;
     private const int Step = PortBlock.BrokerStep;
@@ -50,7 +49,7 @@ public static class FreePorts
             }
         }
 
-        throw new InvalidOperationException($"Test processes use all {Blocks + SpareBlocks} blocks of ports.");
+        throw new InvalidOperationException($"Test processes use all {Usual.Blocks + Spare.Blocks} blocks of ports.");
     }
 
     private static bool WantsBlock() =>
@@ -58,8 +57,8 @@ public static class FreePorts
 
     private static void OwnBlock()
     {
-        var block = PortBlock.TryReserve(First, Blocks, static _ => true)
-            ?? PortBlock.TryReserve(FirstSpare, SpareBlocks, static _ => true);
+        var block = PortBlock.TryReserve(Usual.First, Usual.Blocks, static _ => true)
+            ?? PortBlock.TryReserve(Spare.First, Spare.Blocks, static _ => true);
         if (block is null) return;
         Guards.Add(block);
         for (var port = block.Offset + Step; port < block.Offset + BlockSize; port += Step) Unused.Enqueue(port);

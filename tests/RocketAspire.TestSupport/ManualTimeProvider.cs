@@ -14,6 +14,9 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
     private readonly DateTimeOffset _start = start ?? new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private TimeSpan _elapsed;
 
+    // No timer is due earlier. A test's clock moves a thousand times a second, and most of its steps need no search.
+    private TimeSpan _earliest = TimeSpan.MaxValue;
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
@@ -64,17 +67,24 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
     {
         lock (_gate)
         {
-            var next = _timers.Where(timer => timer.Due <= end).MinBy(static timer => timer.Due);
-            if (next is null) return null;
-            if (next.Due > _elapsed) _elapsed = next.Due.Value;
-            next.Due = next.Period > TimeSpan.Zero ? _elapsed + next.Period : null;
+            if (end < _earliest) return null;
+            ManualTimer? next = null;
+            _earliest = TimeSpan.MaxValue;
+            foreach (var timer in _timers)
+            {
+                if (timer.Due < _earliest) (next, _earliest) = (timer, timer.Due);
+            }
+
+            if (next is null || end < _earliest) return null;
+            if (next.Due > _elapsed) _elapsed = next.Due;
+            next.Due = next.Period > TimeSpan.Zero ? _elapsed + next.Period : TimeSpan.MaxValue;
             return next;
         }
     }
 
     private sealed class ManualTimer(ManualTimeProvider clock, TimerCallback callback, object? state) : ITimer
     {
-        public TimeSpan? Due { get; set; }
+        public TimeSpan Due { get; set; } = TimeSpan.MaxValue;
 
         public TimeSpan Period { get; private set; }
 
@@ -85,7 +95,8 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
             lock (clock._gate)
             {
                 Period = period;
-                Due = dueTime < TimeSpan.Zero ? null : clock._elapsed + dueTime;
+                Due = dueTime < TimeSpan.Zero ? TimeSpan.MaxValue : clock._elapsed + dueTime;
+                if (Due < clock._earliest) clock._earliest = Due;
                 return clock._timers.Contains(this);
             }
         }

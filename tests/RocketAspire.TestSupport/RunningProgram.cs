@@ -23,6 +23,7 @@ public sealed class RunningProgram : IDisposable
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         start.StandardInputEncoding = start.StandardOutputEncoding = start.StandardErrorEncoding = Utf8;
         _command = string.Join(' ', start.ArgumentList.Prepend(start.FileName));
+        TestClock.NoteOutsideWork();
         Process = Process.Start(start)!;
         _output = new(Process.StandardOutput, watch);
         _errors = new(Process.StandardError, watch);

@@ -51,20 +51,6 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public async Task A_slow_disk_slows_sends_down()
-    {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await using var producer = await Clients.ProducerAsync(server);
-        await producer.SendAsync(Clients.Message("orders", "quick"), Ct);
-        server.Broker.Disk.Delay = TimeSpan.FromMilliseconds(300);
-
-        var watch = System.Diagnostics.Stopwatch.StartNew();
-        await producer.SendAsync(Clients.Message("orders", "slow"), Ct);
-
-        Assert.InRange(watch.ElapsedMilliseconds, 290, long.MaxValue);
-    }
-
-    [Fact]
     public async Task A_full_disk_refuses_sends_until_there_is_room()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

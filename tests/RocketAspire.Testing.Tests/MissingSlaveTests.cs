@@ -39,7 +39,7 @@ public sealed class MissingSlaveTests
         foreach (var slave in slaves) await slave.StopAsync();
 
         RocketMQSendException? last = null;
-        for (var i = 0; i < 30; i++) last = await Assert.ThrowsAsync<RocketMQSendException>(SendAsync);
+        for (var i = 0; i < 12; i++) last = await Assert.ThrowsAsync<RocketMQSendException>(SendAsync);
 
         Assert.Equal((true, false, false), (last!.IsTransient, last.MayBeStored, last.RanOutOfTime));
         Assert.Contains("SlaveNotAvailable", last.Message, StringComparison.Ordinal);

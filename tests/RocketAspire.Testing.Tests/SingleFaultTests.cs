@@ -18,7 +18,6 @@ public sealed class SingleFaultTests
     [InlineData(RocketMQFaults.LostAnswer, 0)]
     [InlineData(RocketMQFaults.Failover, 0)]
     [InlineData(RocketMQFaults.Failover, 3)]
-    [Trait("Run", "Long")]
     public async Task A_send_without_an_answer_stores_its_message_twice(RocketMQFaults kind, int nodes)
     {
         await using var server = await ServerAsync(new() { DLedgerNodes = nodes });

@@ -46,7 +46,6 @@ public sealed class TopologyTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_DLedger_group_elects_another_leader_and_keeps_what_it_answered_for()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Ct);

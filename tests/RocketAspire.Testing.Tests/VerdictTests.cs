@@ -8,10 +8,9 @@ using RocketAspire.Testing.Chaos;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>What a chaos test reports. The sample CommonBugs.Tests shows which bugs it finds.</summary>
-[Trait("Run", "Medium")]
 public sealed class VerdictTests
 {
-    private static readonly RocketMQChaosOptions Two = new() { Seeds = 2, Faults = RocketMQFaults.LostAnswer };
+    internal static readonly RocketMQChaosOptions Two = new() { Seeds = 2, Faults = RocketMQFaults.LostAnswer };
 
     [Fact]
     public async Task A_failure_names_the_seed_one_fault_the_history_and_how_to_repeat_it()
@@ -28,23 +27,6 @@ public sealed class VerdictTests
         Assert.All(parts, part => Assert.True(verdict.Message.Contains(part, StringComparison.Ordinal), verdict.Message));
         var again = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(Two with { Seeds = 1 }, CountAsync));
         Assert.Equal(verdict.Message.Split(Environment.NewLine)[..4], again.Message.Split(Environment.NewLine)[..4]);
-    }
-
-    [Theory]
-    [InlineData(1, 1, true)]
-    [InlineData(2, 2, false)]
-    [Trait("Run", "Long")]
-    public async Task A_failure_that_repeats_wins_over_one_that_needs_luck(int seeds, int reported, bool needsRace)
-    {
-        var (failures, options) = (0, Two with { Seeds = seeds });
-
-        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(options, async run =>
-        {
-            var hasDuplicates = (await RunShopAsync(run)).Count > 5;
-            Assert.False(hasDuplicates && (run.Seed == 2 || failures++ == 0));
-        }));
-
-        Assert.Equal((reported, needsRace), (verdict.Seed, verdict.Message.Contains("only in some runs", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -74,21 +56,6 @@ public sealed class VerdictTests
     }
 
     [Fact]
-    public async Task A_value_that_differs_without_faults_is_not_blamed_on_them()
-    {
-        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(Two, static async run =>
-        {
-            await RunShopAsync(run);
-            run.SameAsWithoutFaults(Guid.NewGuid());
-        }));
-
-        Assert.Equal(RocketMQFaults.None, verdict.Faults);
-        Assert.StartsWith("The run without faults isn't repeatable.", verdict.Message, StringComparison.Ordinal);
-        Assert.Contains("It also fails when no fault fires", verdict.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_without_a_consumer_fails_the_first_run()
     {
         var options = Two with { Timeout = TimeSpan.FromSeconds(3) };
@@ -112,18 +79,6 @@ public sealed class VerdictTests
             run.SameAsWithoutFaults(1);
             return run.SettleAsync();
         }));
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task No_fault_loses_a_message_in_a_DLedger_group()
-    {
-        var options = new RocketMQChaosOptions { Seeds = 1, Faults = RocketMQFaults.Failover, Server = new() { DLedgerNodes = 3 } };
-
-        var report = await RocketMQChaos.RunAsync(
-            options, static async run => run.SameAsWithoutFaults((await RunShopAsync(run)).Distinct().Order()));
-
-        Assert.Equal(KeyValuePair.Create(RocketMQFaults.Failover, 1), Assert.Single(report.Fired));
     }
 
     [Fact]
@@ -187,7 +142,7 @@ public sealed class VerdictTests
         run.SameAsWithoutFaults(received.Order());
     }
 
-    private static async Task<ConcurrentQueue<string>> RunShopAsync(RocketMQChaosRun run, string topic = "orders")
+    internal static async Task<ConcurrentQueue<string>> RunShopAsync(RocketMQChaosRun run, string topic = "orders")
     {
         var received = new ConcurrentQueue<string>();
         await run.StartServiceAsync(1, connectionString => CreateHost(connectionString, received));

@@ -4,7 +4,6 @@ using static RocketAspire.Testing.Tests.Clients;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>Each helper fails when the service is wrong, and says why.</summary>
-[Trait("Run", "Medium")]
 public sealed class WrongServiceTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
@@ -164,7 +163,6 @@ public sealed class WrongServiceTests
     [Theory]
     [InlineData(null)]
     [InlineData("anna")]
-    [Trait("Run", "Long")]
     public async Task A_popped_message_is_consumed_only_when_it_is_acknowledged(string? liteTopic)
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

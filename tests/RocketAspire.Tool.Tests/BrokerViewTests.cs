@@ -42,23 +42,34 @@ public sealed class BrokerViewTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_silent_name_server_costs_one_timeout_and_counts_again_when_it_answers()
     {
         await using var stubs = new StubCluster();
         await using var relay = new NetworkRelay(await ListingAsync(stubs, "127.0.0.1:1", "127.0.0.1:2"));
-        var logs = new CollectedLogs();
+        var (logs, time) = (new CollectedLogs(), new ManualTimeProvider());
         await using var connection = new RocketMQConnection(
-            new() { NameServers = [relay.NameServers, await ListingAsync(stubs, "127.0.0.1:1")], RequestTimeout = TimeSpan.FromSeconds(3) },
-            logs);
+            new() { NameServers = [relay.NameServers, await ListingAsync(stubs, "127.0.0.1:1")], Time = time }, logs);
         relay.Freeze();
-        using var limit = new CancellationTokenSource(Eventually.Limit);
+        Assert.Single(await ListWhileTimePassesAsync());
 
-        for (var i = 0; i < 100; i++) Assert.Single(await new RocketMQAdmin(connection).Brokers.ListAsync(limit.Token));
+        // The clock stands still, so no further timeout could end.
+        for (var i = 0; i < 10; i++)
+            Assert.Single(await new RocketMQAdmin(connection).Brokers.ListAsync(Ct).WaitAsync(Eventually.Limit, Ct));
 
         Assert.Contains(relay.NameServers, Assert.Single(logs.Warnings), StringComparison.Ordinal);
         relay.Restore();
-        await Eventually.TrueAsync("its brokers", async () => await new RocketMQAdmin(connection).Brokers.ListAsync(Ct) is [_, _]);
+        await Eventually.TrueAsync("its brokers", async () => await ListWhileTimePassesAsync() is [_, _]);
+
+        async Task<IReadOnlyList<BrokerEndpoint>> ListWhileTimePassesAsync()
+        {
+            var listing = new RocketMQAdmin(connection).Brokers.ListAsync(Ct);
+            await Eventually.TrueAsync("the list", () =>
+            {
+                time.Advance(connection.Options.RequestTimeout / 100);
+                return listing.IsCompleted;
+            }, Eventually.LongestHold);
+            return await listing;
+        }
     }
 
     [Fact]

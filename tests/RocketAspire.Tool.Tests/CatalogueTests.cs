@@ -76,30 +76,16 @@ public sealed class CatalogueTests
     }
 
     [Theory]
-    [InlineData("4.9", false)]
-    [InlineData("5.3", false)]
-    [InlineData(null, false)]
-    [InlineData(null, true)]
-    [Trait("Run", "Long")]
-    public async Task Each_operation_reports_what_is_in_force(string? release, bool isMasterDown)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Each_operation_reports_what_is_in_force(bool isMasterDown)
     {
-        await using var server = await RocketMQTestServer.StartAsync(
-            new() { Masters = 2, SlavesPerMaster = isMasterDown ? 1 : 0, BehaveLike = release }, Ct);
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2, SlavesPerMaster = isMasterDown ? 1 : 0 }, Ct);
         await WalkAsync(server.ConnectionString, isMasterDown ? server.Brokers.Single(static one => one.Name == "broker-b").StopAsync
             : null);
     }
 
-    /// <summary>Needs a new cluster of Apache with the masters broker-a and broker-b. The test changes it, settings included.</summary>
-    [Fact(Explicit = true)]
-    [Trait("Run", "Manual")]
-    public Task Each_operation_reports_what_is_in_force_on_another_cluster()
-    {
-        var nameServers = Environment.GetEnvironmentVariable("ROCKETMQ_THROWAWAY_NAMESRV");
-        Assert.SkipWhen(nameServers is null, "ROCKETMQ_THROWAWAY_NAMESRV names no cluster");
-        return WalkAsync(nameServers, null, isApache: true);
-    }
-
-    private static async Task WalkAsync(string nameServers, Func<Task>? stopMaster, bool isApache = false)
+    internal static async Task WalkAsync(string nameServers, Func<Task>? stopMaster, bool isApache = false)
     {
         await using var walk = new CatalogueWalk(nameServers);
         await walk.PrepareAsync();

@@ -17,6 +17,9 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
     private readonly Dictionary<string, string> _words = [];
     private PoppingClient _popper = null!;
 
+    /// <summary>The state after the last line, if that line has changed nothing.</summary>
+    private string? _unchanged;
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <summary>What each line did that breaks a rule.</summary>
@@ -81,7 +84,8 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
         var words = line.Split(' ');
         var isChange = words[0] == "apply"
             || OperationCatalogue.All.Any(one => one.Noun == words[0] && one.Verb == words[1] && one.IsChange);
-        var before = await StateAsync();
+        var before = _unchanged ?? await StateAsync();
+        _unchanged = null;
         if (isChange && await RunAsync(line + " --dry-run") is var dry)
         {
             if (dry.ExitCode != exitCode) Problems.Add($"{line} --dry-run: exit code {dry.ExitCode} instead of {exitCode}. {dry.Errors}");
@@ -96,6 +100,8 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
             await Eventually.TrueAsync($"the effect of {line}", async () => await StateAsync() != before);
         else if (await StateAsync() is var now && now != before)
             Problems.Add($"{line} has changed {Change(before, now)}");
+        else
+            _unchanged = before;
     }
 
     public async ValueTask DisposeAsync()
@@ -112,7 +118,7 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
 
     private Task<ToolRun> RunAsync(string line) => ToolRun.OfAsync(
         host => host with { IsInputRedirected = true, OpenStreams = () => (new MemoryStream("{\"body\":\"x\"}"u8.ToArray()), Stream.Null) },
-        [.. line.Split(' ').Select(word => _words.GetValueOrDefault(word, word)), "-n", nameServers, "--timeout", "30s"]);
+        [.. line.Split(' ').Select(word => _words.GetValueOrDefault(word, word)), "-n", nameServers]);
 
     private async Task DoneAsync(string line)
     {

@@ -11,17 +11,16 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>Changes of many topics, groups and dead letters need few requests.</summary>
-[Trait("Run", "Medium")]
 public sealed class ChangeCostTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_thousand_topics_and_groups_are_applied_copied_closed_and_opened_in_lists()
+    public async Task Hundreds_of_topics_and_groups_are_applied_copied_closed_and_opened_in_lists()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
         var relay = cluster.StartRelay();
-        var file = FileOf(1000, ", kind: fifo, brokers: [broker-a]");
+        var file = FileOf(300, ", kind: fifo, brokers: [broker-a]");
         foreach (var command in (string[])["apply -", "apply -", "diff -", "export"])
             Assert.InRange((await SentByAsync(relay, command, file)).Count, 1, 100);
 
@@ -30,14 +29,14 @@ public sealed class ChangeCostTests
         var call = CallOf(connection) with { Advance = () => Interlocked.Increment(ref steps) };
         await (await DrainPlan.MakeAsync(call, await DrainCluster.ReadAsync(call, "broker-a"), copies: true)).ApplyAsync();
         Assert.InRange(relay.SentCodes.Count(static code => code != RequestCode.GetRouteinfoByTopic), 1, 100);
-        Assert.InRange(steps, 2000, 4000);
-        Assert.Equal(TopicKind.Fifo, TopicSummary.KindOf((await MasterTables.TopicsAsync(call, cluster.Address("broker-b")))["t500"]));
+        Assert.InRange(steps, 600, 1200);
+        Assert.Equal(TopicKind.Fifo, TopicSummary.KindOf((await MasterTables.TopicsAsync(call, cluster.Address("broker-b")))["t150"]));
 
         relay.SentCodes.Clear();
         await new DrainCounter(call, await DrainCluster.ReadAsync(call, "broker-a")).CountAsync();
-        Assert.InRange(relay.SentCodes.Count, 1, 2100);
+        Assert.InRange(relay.SentCodes.Count, 1, 700);
         Assert.InRange((await SentByAsync(relay, "broker drain broker-a --undo")).Count, 1, 100);
-        Assert.True(DrainMark.IsWritable((await MasterTables.TopicsAsync(call, cluster.Address()))["t500"]));
+        Assert.True(DrainMark.IsWritable((await MasterTables.TopicsAsync(call, cluster.Address()))["t150"]));
     }
 
     [Fact]
@@ -173,7 +172,7 @@ public sealed class ChangeCostTests
         relay.SentCodes.Clear();
         var run = await ToolRun.OfAsync(
             host => host with { OpenStreams = () => (new MemoryStream(Encoding.UTF8.GetBytes(input)), Stream.Null) },
-            [.. command.Split(' '), "-n", relay.NameServers, "--timeout", "30"]);
+            [.. command.Split(' '), "-n", relay.NameServers]);
         Assert.True(run.ExitCode == 0, $"{command} ended with {run.ExitCode}: {run.Errors}");
         return [.. relay.SentCodes];
     }

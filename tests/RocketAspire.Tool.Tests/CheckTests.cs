@@ -50,7 +50,6 @@ public sealed class CheckTests(SharedCluster cluster)
     }
 
     [Theory]
-    [InlineData("compose", "docker-compose.yml")]
     [InlineData("kubernetes", "README.md")]
     [InlineData("hosts", "README.md")]
     public async Task Publish_writes_a_cluster(string kind, string file)

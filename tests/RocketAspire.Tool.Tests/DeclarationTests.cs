@@ -200,7 +200,7 @@ public sealed class DeclarationTests : IDisposable
         await using var server =
             await RocketMQTestServer.StartAsync(new() { AclVersion = 2, Accounts = [new("by-hand", "hand-secret")] }, Ct);
         await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
-        var file = Path.Combine(Checkout.Root, "tests", "RocketAspire.Released.Tests", "TopicsFiles", release, "published.yml");
+        var file = Path.Combine(Checkout.Root, "tests", "RocketAspire.EarlierReleases.Tests", "TopicsFiles", release, "published.yml");
         Assert.Contains("resource", (await RunAsync("export", "--prefix", "by-hand")).Output, StringComparison.Ordinal);
 
         var run = await RunAsync("apply", file, "--prune", "--prefix", "by-");

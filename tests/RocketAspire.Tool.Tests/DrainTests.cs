@@ -8,7 +8,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary><c>broker drain</c> ends with 0 only when no message would be lost with the group.</summary>
-[Trait("Run", "Medium")]
 public sealed class DrainTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -196,7 +195,6 @@ public sealed class DrainTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_producer_with_an_old_route_keeps_the_group_although_its_messages_are_abandoned()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
@@ -212,11 +210,11 @@ public sealed class DrainTests
         new(new() { NameServers = NameServerList.Parse(server.ConnectionString), RequestTimeout = Eventually.Limit });
 
     private static Task<ToolRun> DrainAsync(RocketMQTestServer server, params string[] args) =>
-        ToolRun.OfAsync(server, ["broker", "drain", "broker-a", "--quiet", "30ms", "--timeout", "30s", .. args]);
+        ToolRun.OfAsync(server, ["broker", "drain", "broker-a", "--quiet", "30ms", .. args]);
 
     private static async Task RunAsync(RocketMQTestServer server, params string[] lines)
     {
-        foreach (var line in lines) await ToolRun.DoneAsync(server, [.. line.Split(' '), "--timeout", "30s"]);
+        foreach (var line in lines) await ToolRun.DoneAsync(server, line.Split(' '));
     }
 
     private static string[] Waiting(ToolRun run)

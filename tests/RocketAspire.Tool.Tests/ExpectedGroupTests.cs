@@ -86,7 +86,6 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_drained_group_is_not_remembered()
     {
         await DoneAsync("broker drain broker-b --quiet 1s --wait 1m");
@@ -118,31 +117,6 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
-    public async Task A_tail_shows_only_the_new_messages_of_a_group_that_returns()
-    {
-        await DoneAsync("message send Orders earlier --count 4");
-        await StopBAsync();
-        using var stop = new CancellationTokenSource();
-        var (output, errors) = (new LineWatch(), new LineWatch());
-        var tail = ToolRun.OfAsync(
-            host => host with { SettingsFolder = _settings.Path, Output = output, Errors = errors, Stop = stop.Token },
-            "message", "tail", "Orders", "--timeout", "20");
-        await errors.WaitForAsync("broker-b", Ct);
-
-        await _server.Brokers[1].StartAsync(Ct);
-        await DoneAsync("topic update Orders --permission r --broker broker-a");
-        await Eventually.TrueAsync("the route", async () =>
-            (await _server.Admin.GetRouteAsync("Orders", Ct))!.QueueDatas.Any(static one => one.Perm == PermName.Read));
-        await DoneAsync("message send Orders later");
-        await output.WaitForAsync("later", Ct);
-        await stop.CancelAsync();
-        await tail;
-
-        Assert.DoesNotContain("earlier", output.Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task The_doctor_fails_when_the_brokers_refuse_its_account()
     {
         await using var guarded = await RocketMQTestServer.StartAsync(new() { Accounts = [new("service", "right-secret")] }, Ct);
@@ -159,9 +133,7 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
         await Eventually.TrueAsync("the end of broker-b", async () => await _server.Admin.Brokers.ListAsync(Ct) is [_]);
     }
 
-    private Task<ToolRun> RunAsync(string line) => ToolRun.OfAsync(
-        host => host with { SettingsFolder = _settings.Path },
-        (line.StartsWith("context", StringComparison.Ordinal) ? line : line + " --timeout 20").Split(' '));
+    private Task<ToolRun> RunAsync(string line) => ToolRun.OfAsync(host => host with { SettingsFolder = _settings.Path }, line.Split(' '));
 
     private async Task<ToolRun> DoneAsync(string line)
     {

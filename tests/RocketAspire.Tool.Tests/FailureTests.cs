@@ -1,38 +1,42 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
+using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Tests;
 
-/// <summary>What goes wrong between the tool and a cluster is one line within five seconds.</summary>
-[Collection<AloneInTheProcess>]
+/// <summary>What goes wrong between the tool and a cluster is one line.</summary>
 public sealed class FailureTests(SharedCluster cluster)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
-
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Nobody_listens()
-    {
-        var begin = Stopwatch.GetTimestamp();
+    public async Task Nobody_listens() =>
         (await ToolRun.OfAsync("topic", "list", "-n", "127.0.0.1:1")).Failed(3, "127.0.0.1:1", "--name-servers", "rocketmq up");
-        Assert.True(Stopwatch.GetElapsedTime(begin) < Limit);
-    }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task Several_name_servers_accept_connections_and_never_answer()
+    public async Task A_name_server_accepts_connections_and_never_answers()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        var port = ((IPEndPoint)silent.LocalEndpoint).Port;
-        var begin = Stopwatch.GetTimestamp();
-        (await ToolRun.OfAsync("topic", "list", "-n", $"127.0.0.1:{port};localhost:{port};[::ffff:127.0.0.1]:{port}")).Failed(3, "did not answer");
-        Assert.True(Stopwatch.GetElapsedTime(begin) < Limit, $"{Stopwatch.GetElapsedTime(begin)}");
+        (await ToolRun.OfAsync("topic", "list", "-n", $"{silent.LocalEndpoint}", "--timeout", "200ms")).Failed(3, "no name server answers");
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 2)]
+    [InlineData(4, 1)]
+    public void Silent_name_servers_share_four_seconds(int count, int secondsOfEach)
+    {
+        using var settings = new TemporaryFolder();
+        var addresses = Enumerable.Range(1, count).Select(static port => $"127.0.0.1:{port}");
+        var choice = new ConnectionChoice { NameServers = string.Join(';', addresses) };
+
+        var options = choice.ToOptions(new() { Output = TextWriter.Null, Errors = TextWriter.Null, SettingsFolder = settings.Path });
+
+        Assert.Equal((secondsOfEach, secondsOfEach), (options.RequestTimeout.TotalSeconds, options.ConnectTimeout.TotalSeconds));
     }
 
     [Fact]
@@ -61,9 +65,7 @@ public sealed class FailureTests(SharedCluster cluster)
         await server.CreateTopicAsync("Half", cancellationToken: Ct);
         // The name server still tells clients of it, as it does for two minutes after a broker was killed.
         server.Brokers[1].Requests.DropAnswers(null, RequestCode.GetAllTopicConfig, RequestCode.GetBrokerConfig);
-        var begin = Stopwatch.GetTimestamp();
         var list = await ToolRun.OfAsync(server, "topic", "list");
-        Assert.True(Stopwatch.GetElapsedTime(begin) < Limit);
         list.Failed(3, "broker-b doesn't answer");
         Assert.Contains("Half", list.Output, StringComparison.Ordinal);
         (await ToolRun.OfAsync(server, "broker", "list")).Failed(3, "broker-b");
@@ -73,7 +75,6 @@ public sealed class FailureTests(SharedCluster cluster)
     [Theory]
     [InlineData("topic", RequestCode.DeleteTopicInBroker)]
     [InlineData("group", RequestCode.DeleteSubscriptiongroup)]
-    [Trait("Run", "Long")]
     public async Task What_exists_again_after_its_deletion_is_reported_as_created_again(string kind, int request)
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

@@ -90,7 +90,6 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_copy_goes_to_one_group_or_to_all()
     {
         await Server.CreateTopicAsync("Again", cancellationToken: Ct);
@@ -181,7 +180,6 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_copy_reaches_a_popping_group_whose_retry_topic_has_a_shortened_name()
     {
         var (group, topic) = (new string('g', 200), new string('T', 100));

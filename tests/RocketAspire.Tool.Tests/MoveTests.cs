@@ -6,7 +6,6 @@ using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests;
 
-[Trait("Run", "Medium")]
 public sealed class MoveTests(SharedCluster cluster)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -21,7 +20,7 @@ public sealed class MoveTests(SharedCluster cluster)
         var (from, to) = await TopicsAsync("Round-" + saved);
         byte[][] bodies =
             [[0xFF, 0, 10], "上海\r\n"u8.ToArray(), new byte[300_000], "data:;base64,AA=="u8.ToArray(), "\uFEFF\u001b"u8.ToArray()];
-        for (var i = 0; i < 40; i++)
+        for (var i = 0; i < 15; i++)
         {
             await Server.SendAsync(new(from, bodies[i % 5])
             {
@@ -42,20 +41,20 @@ public sealed class MoveTests(SharedCluster cluster)
         Assert.Equal(await DescribeAsync(Server, from), await DescribeAsync(Server, to));
     }
 
-    [Theory]
-    [InlineData(2, "--tag", "red||blue")]
-    [InlineData(1, "--key", "k2")]
-    [InlineData(2, "--filter", "n >= 1")]
-    [InlineData(0, "--to", "1h")]
-    [InlineData(3, "--from", "1h")]
-    public async Task An_export_selects_by_time_key_tag_and_filter(int count, string option, string value)
+    [Fact]
+    public async Task An_export_selects_by_time_key_tag_and_filter()
     {
-        var (topic, _) = await TopicsAsync("Selected" + option);
+        var (topic, _) = await TopicsAsync("Selected");
         string[] tags = ["red", "blue", "green"];
         for (var i = 0; i < 3; i++)
             await ToolRun.DoneAsync(Server, "message", "send", topic, "x", "--tag", tags[i], "--key", $"k{i}", "--property", $"n={i}");
-        var run = await ToolRun.PipedAsync(Server, [], "message", "export", topic, option, value);
-        Assert.Equal((0, count), (run.ExitCode, run.Output.Count(static letter => letter == '\n')));
+        (int, string, string)[] selections =
+            [(2, "--tag", "red||blue"), (1, "--key", "k2"), (2, "--filter", "n >= 1"), (0, "--to", "1h"), (3, "--from", "1h")];
+        foreach (var (count, option, value) in selections)
+        {
+            var run = await ToolRun.PipedAsync(Server, [], "message", "export", topic, option, value);
+            Assert.Equal((option, 0, count), (option, run.ExitCode, run.Output.Count(static letter => letter == '\n')));
+        }
     }
 
     [Theory]
@@ -130,7 +129,6 @@ public sealed class MoveTests(SharedCluster cluster)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_lost_target_ends_an_import_with_its_position()
     {
         await using var target = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using RocketAspire.Client;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -6,7 +8,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>A request without an answer makes only its own figures unknown.</summary>
-[Trait("Run", "Medium")]
 public sealed class SilentBrokerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -34,13 +35,17 @@ public sealed class SilentBrokerTests
     public async Task The_runtime_information_may_take_longer_than_other_requests()
     {
         await using var apache = await ApacheStub.StartAsync(ApacheStub.V5_3_3);
-        // The tool gives other requests two seconds.
-        apache.BeforeRuntimeInfo = static () => Task.Delay(TimeSpan.FromSeconds(2.5));
+        var (time, usual) = (new ManualTimeProvider(), TimeSpan.FromSeconds(2));
+        apache.BeforeRuntimeInfo = () =>
+        {
+            time.Advance(usual * 2);
+            return Task.CompletedTask;
+        };
+        await using var connection = new RocketMQConnection(
+            new() { NameServers = [apache.NameServer], RequestTimeout = usual, Time = time });
+        var broker = Assert.Single(await new RocketMQAdmin(connection).Brokers.ListAsync(Ct));
 
-        var list = await ToolRun.OfAsync("broker", "list", "-o", "json", "-n", apache.NameServer);
-
-        Assert.Equal((0, ""), (list.ExitCode, list.Errors));
-        Assert.Equal(7, list.Json[0].GetProperty("inPerSecond").GetDouble());
+        Assert.NotEmpty(await BrokerRuntime.ReadAsync(connection, broker.Address, Ct));
     }
 
     [Fact]

@@ -44,6 +44,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
             Output = output,
             Errors = errors,
             SettingsFolder = settings.Path,
+            RequestTimeout = Eventually.Limit,
             Stop = TestContext.Current.CancellationToken,
         };
         var code = await ToolCommand.RunAsync(args, change(host));

@@ -1,3 +1,4 @@
+using System.Text;
 using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests;
@@ -86,6 +87,27 @@ public sealed class TopicTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "offset", "reset", "shrinkers", "Shrunk", "--to", "end");
         await ToolRun.DoneAsync(Server, "topic", "update", "Shrunk", "--queues", "2");
         Assert.Equal(["2 2", "2 2"], await QueuesAsync("Shrunk"));
+    }
+
+    /// <summary>A delayed or half message keeps the number of its queue while it waits, and no offset shows it.</summary>
+    [Theory]
+    [InlineData("delay", "4 2")]
+    [InlineData("transaction", "4 2")]
+    [InlineData("normal", "2 2")]
+    public async Task Fewer_queues_hide_no_message_that_may_still_wait(string kind, string queues)
+    {
+        var topic = "Waiting-" + kind;
+        await ToolRun.DoneAsync(Server, "topic", "create", topic, "--queues", "4", "--kind", kind);
+        if (kind == "delay") await ToolRun.DoneAsync(Server, "message", "send", topic, "x", "--delay", "1h", "--count", "8");
+        var file = Encoding.UTF8.GetBytes($"topics: [{{name: {topic}, queues: 2}}]");
+
+        // The first change takes the queues from producers, and only a later one from consumers.
+        for (var i = 0; i < 2; i++) await ToolRun.DoneAsync(Server, "topic", "update", topic, "--queues", "2");
+        Assert.Equal([queues, queues], await QueuesAsync(topic));
+
+        await ToolRun.DoneAsync(Server, "topic", "update", topic, "--queues", "4");
+        for (var i = 0; i < 2; i++) Assert.Equal(0, (await ToolRun.PipedAsync(Server, file, "apply", "-", "--shrink")).ExitCode);
+        Assert.Equal([queues, queues], await QueuesAsync(topic));
     }
 
     [Theory]

@@ -111,7 +111,6 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Without_a_master_a_backlog_is_a_lower_bound_and_a_setting_stays_unchanged()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);

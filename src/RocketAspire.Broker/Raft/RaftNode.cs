@@ -205,7 +205,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
             while (!_stopping)
             {
                 Turn();
-                _wakeup.Wait(TickMs);
+                _wakeup.Wait(TickMs, _time);
             }
         }
         catch (RaftStoppedException e)

@@ -12,6 +12,6 @@ internal static class BrokerClocks
 
     /// <param name="now">What the clock has just shown.</param>
     public static bool AgreeWith(TimeProvider clock, DateTimeOffset now) =>
-        clock == TimeProvider.System || OfTestServers.TryGetValue(clock, out _)
-        || (now - TimeProvider.System.GetUtcNow()).Duration() < Tolerance;
+        clock == SystemClock.Current || OfTestServers.TryGetValue(clock, out _)
+        || (now - SystemClock.Current.GetUtcNow()).Duration() < Tolerance;
 }

@@ -35,8 +35,8 @@ internal sealed class GrpcPortDetector
     private async ValueTask<bool> IsGrpcAsync(string address, CancellationToken cancellationToken)
     {
         if (_known.TryGetValue(address, out var known)) return known;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limit);
+        using var timeout = new CancellationTokenSource(Limit, SystemClock.Current);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             var colon = address.LastIndexOf(':');

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
 namespace RocketAspire.Client.Common;
@@ -7,15 +6,15 @@ namespace RocketAspire.Client.Common;
 /// The clock for the waits of hosted services. It follows each step forward of the application's clock, and goes on in real time while
 /// that clock stands still, as a test's fake clock does.
 /// </summary>
-internal sealed class WaitClock(TimeProvider application) : TimeProvider
+internal sealed class WaitClock(TimeProvider application, TimeProvider system) : TimeProvider
 {
     // Hosts that share a clock compare the retry times that they store.
     private static readonly ConditionalWeakTable<TimeProvider, WaitClock> Shared = [];
 
-    private readonly Reading _date = new(() => application.GetUtcNow().UtcTicks);
+    private readonly Reading _date = new(system, () => application.GetUtcNow().UtcTicks);
 
     // A mock has no frequency.
-    private readonly Reading _timestamp = new(() => application.TimestampFrequency is > 0 and var frequency
+    private readonly Reading _timestamp = new(system, () => application.TimestampFrequency is > 0 and var frequency
         ? (long)((Int128)application.GetTimestamp() * TimeSpan.TicksPerSecond / frequency)
         : 0);
 
@@ -23,7 +22,9 @@ internal sealed class WaitClock(TimeProvider application) : TimeProvider
 
     /// <param name="application">Null: the application has registered no clock.</param>
     public static TimeProvider Of(TimeProvider? application) =>
-        application is null || application == System ? System : Shared.GetValue(application, static clock => new(clock));
+        application is null || application == SystemClock.Current
+            ? SystemClock.Current
+            : Shared.GetValue(application, static clock => new(clock, SystemClock.Current));
 
     public override DateTimeOffset GetUtcNow() => new(_date.NextTicks(), TimeSpan.Zero);
 
@@ -34,7 +35,7 @@ internal sealed class WaitClock(TimeProvider application) : TimeProvider
     {
         if (period > TimeSpan.Zero) throw new NotSupportedException("this clock serves only delays and timeouts");
         var calls = 0;
-        return new TimerPair(System.CreateTimer(Once, state, dueTime, period), application.CreateTimer(Once, state, dueTime, period));
+        return new TimerPair(system.CreateTimer(Once, state, dueTime, period), application.CreateTimer(Once, state, dueTime, period));
 
         void Once(object? argument)
         {
@@ -44,7 +45,7 @@ internal sealed class WaitClock(TimeProvider application) : TimeProvider
     }
 
     /// <summary>A value of the application's clock, plus the real time that this value has missed.</summary>
-    private sealed class Reading(Func<long> readTicks)
+    private sealed class Reading(TimeProvider system, Func<long> readTicks)
     {
         private readonly Lock _gate = new();
         private (long Ticks, long EndedAt)? _last;
@@ -53,7 +54,7 @@ internal sealed class WaitClock(TimeProvider application) : TimeProvider
         public long NextTicks()
         {
             // A fake clock runs its due timers when it is read, so the read stays outside the lock.
-            var beganAt = Stopwatch.GetTimestamp();
+            var beganAt = system.GetTimestamp();
             var ticks = readTicks();
             lock (_gate)
             {
@@ -61,11 +62,11 @@ internal sealed class WaitClock(TimeProvider application) : TimeProvider
                 {
                     // Only the time between two reads counts, so that a clock that runs misses nothing.
                     if (beganAt <= last.EndedAt) return ticks + _missedTicks;
-                    var realTicks = Stopwatch.GetElapsedTime(last.EndedAt, beganAt).Ticks;
+                    var realTicks = system.GetElapsedTime(last.EndedAt, beganAt).Ticks;
                     _missedTicks += Math.Max(0, realTicks - (ticks - last.Ticks));
                 }
 
-                _last = (ticks, Stopwatch.GetTimestamp());
+                _last = (ticks, system.GetTimestamp());
                 return ticks + _missedTicks;
             }
         }

@@ -108,14 +108,14 @@ internal sealed class AssignedQueues(
     }
 
     /// <summary>Returns when no pull can follow any more. A late one would carry an older progress, and set the last one back.</summary>
-    public async ValueTask EndPullsAsync(TimeSpan limit)
+    public async ValueTask EndPullsAsync(TimeSpan limit, TimeProvider time)
     {
         foreach (var queue in _queues.Values) queue.Drop();
-        await Task.WhenAll(_fetching.Values).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_fetching.Values).WaitAsync(limit, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Removes all queues, whose progress has been persisted.</summary>
-    public async ValueTask DropAllAsync(TimeSpan limit)
+    public async ValueTask DropAllAsync(TimeSpan limit, TimeProvider time)
     {
         var held = _queues.Values.ToList();
         foreach (var queue in held) queue.Drop();
@@ -128,7 +128,7 @@ internal sealed class AssignedQueues(
         if (locks is not null) rest.Add(locks.UnlockAsync(idle));
         try
         {
-            await Task.WhenAll(rest).WaitAsync(limit).ConfigureAwait(false);
+            await Task.WhenAll(rest).WaitAsync(limit, time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

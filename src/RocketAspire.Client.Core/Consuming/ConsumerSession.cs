@@ -126,7 +126,7 @@ internal sealed class ConsumerSession : GroupSession
             // The locks are renewed until here, because handlers may have run until now.
             if (_renew is not null) await _renew.DisposeAsync().ConfigureAwait(false);
             await _persist.DisposeAsync().ConfigureAwait(false);
-            await Queues.EndPullsAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(false);
+            await Queues.EndPullsAsync(TimeSpan.FromSeconds(1), Client.SystemTime).ConfigureAwait(false);
             foreach (var (broker, reason) in await PersistAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 Log.ProgressNotStored(_logger, Settings.Group, broker, reason.Message);
@@ -136,7 +136,7 @@ internal sealed class ConsumerSession : GroupSession
         finally
         {
             Client.Groups.Remove(Member);
-            await Queues.DropAllAsync(TimeSpan.FromSeconds(5)).ConfigureAwait(false);
+            await Queues.DropAllAsync(TimeSpan.FromSeconds(5), Client.SystemTime).ConfigureAwait(false);
             await UnregisterAsync().ConfigureAwait(false);
             await CloseOwnClientAsync().ConfigureAwait(false);
         }

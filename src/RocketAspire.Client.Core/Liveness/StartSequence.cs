@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Liveness;
 
@@ -16,7 +17,8 @@ internal sealed class StartSequence
     {
         if (_running.All(static earlier => earlier.IsCompletedSuccessfully))
         {
-            await step.WaitAsync(requestTimeout * 0.8, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await step.WaitAsync(requestTimeout * 0.8, SystemClock.Current, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (step.IsCompleted) await step.ConfigureAwait(false);
         }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -38,7 +37,7 @@ internal sealed class PopLease
     private long _until;
 
     // Real time, because the broker's clock runs also when a test holds the client's.
-    private long _receiptAt = Stopwatch.GetTimestamp();
+    private long _receiptAt;
 
     /// <param name="pop">Identifies the answer that contained the message.</param>
     /// <param name="age">How much of the invisible time may have passed before this answer arrived.</param>
@@ -46,6 +45,7 @@ internal sealed class PopLease
     {
         (Session, Source, Pop, Message, _handle) = (session, source, pop, message, handle);
         (_client, _group) = (session.Client, session.Settings.Group);
+        _receiptAt = _client.SystemTime.GetTimestamp();
         _until = After(session.InvisibleTime - age);
         DueAt = After(TimeSpan.Zero);
         message.Lease = this;
@@ -162,14 +162,14 @@ internal sealed class PopLease
             throw new RocketMQReceiptExpiredException(Message.MessageId);
         }
 
-        (_handle, _receiptAt) = (handle.After(changed), Stopwatch.GetTimestamp());
+        (_handle, _receiptAt) = (handle.After(changed), _client.SystemTime.GetTimestamp());
         Volatile.Write(ref _until, until);
     }
 
     private async Task WaitForNextTickAsync()
     {
-        if (Stopwatch.GetElapsedTime(_receiptAt) >= ReceiptHandle.LeastAge) return;
-        await Task.Delay(ReceiptHandle.LeastAge, TimeProvider.System).ConfigureAwait(false);
+        if (_client.SystemTime.GetElapsedTime(_receiptAt) >= ReceiptHandle.LeastAge) return;
+        await Task.Delay(ReceiptHandle.LeastAge, _client.SystemTime).ConfigureAwait(false);
         if (IsExpired) throw new RocketMQReceiptExpiredException(Message.MessageId);
     }
 

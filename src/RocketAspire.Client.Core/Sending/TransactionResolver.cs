@@ -130,7 +130,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         _checks.Writer.TryComplete();
         await _stop.CancelAsync().ConfigureAwait(false);
         // A checker that ignores its token doesn't delay the disposal further.
-        await Task.WhenAny(_checking, Task.Delay(TimeSpan.FromSeconds(1))).ConfigureAwait(false);
+        await Task.WhenAny(_checking, Task.Delay(TimeSpan.FromSeconds(1), _client.SystemTime)).ConfigureAwait(false);
     }
 
     private async Task CheckAllAsync()

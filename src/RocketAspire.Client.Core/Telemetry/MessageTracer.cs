@@ -39,7 +39,7 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
     private readonly FailureLog _failures;
     private readonly RocketMQEndpointOptions _options;
     private readonly string _role;
-    private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _closing;
     private readonly Task _sending;
     private long _dropped;
 
@@ -54,6 +54,7 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
     {
         (_client, _options, _role, _logger) = (client, options, role, logger);
         _failures = new FailureLog(client.Time, logger);
+        _closing = new(Timeout.InfiniteTimeSpan, client.SystemTime);
         _sending = Task.Run(SendAllAsync);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.DependencyInjection;
@@ -29,7 +30,7 @@ internal sealed class RocketMQHealthCheck(
         // Consumers join in the background, so a check right after the start waits for their first attempts.
         for (var ms = 0; ms < JoinWaitMs && joining.Count > 0 && joining.TrueForAll(static one => one.Failure is null); ms += JoinPollMs)
         {
-            await Task.Delay(JoinPollMs, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(JoinPollMs), SystemClock.Current, cancellationToken).ConfigureAwait(false);
             (joining, reading, receiving, sending) = current();
         }
 

@@ -11,13 +11,13 @@ namespace RocketAspire.Client.DependencyInjection;
 /// </summary>
 internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsyncDisposable
 {
-    /// <summary>The defaults.</summary>
-    public static readonly RocketMQProducerOptions Blank = new() { Group = "none" };
-
     private readonly Lock _lock = new();
     private readonly Dictionary<ConnectionKey, Shared> _clients = [];
     private readonly Dictionary<string, int> _clientsByName = [];
     private readonly InstanceClaims _claims = new((loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<RocketMQClient>());
+
+    /// <summary>The defaults.</summary>
+    public static RocketMQProducerOptions Blank => new() { Group = "none" };
 
     /// <summary>The client for calls that belong to no group.</summary>
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>

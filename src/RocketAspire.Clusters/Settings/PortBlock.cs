@@ -15,7 +15,7 @@ namespace RocketAspire.Clusters.Settings;
 /// <see cref="Size"/> consecutive ports, by listening on the last one, which needs no writable folder. The two kinds overlap, so an
 /// offset also holds <see cref="PortClaims"/>. Each kind reserves before it looks for the other, so at least one of them gives way. When
 /// dozens of clusters leave no such place, free ports are enough.
-/// An offset that the user sets reserves nothing. All blocks lie below the ports that systems give to outgoing connections.
+/// An offset that the user sets reserves nothing. All blocks lie below <see cref="End"/>.
 /// </remarks>
 internal sealed class PortBlock : IDisposable
 {
@@ -24,6 +24,9 @@ internal sealed class PortBlock : IDisposable
 
     /// <summary>No such block starts at a lower port, and each starts at a multiple of <see cref="Size"/>.</summary>
     public const int FirstConsecutivePort = 12_000;
+
+    /// <summary>From this port on, Aspire picks the ports of services. Those that systems give to outgoing connections follow.</summary>
+    public const int End = 30_000;
 
     /// <summary>The distance between two brokers' ports in such a block.</summary>
     public const int BrokerStep = 5;
@@ -47,7 +50,7 @@ internal sealed class PortBlock : IDisposable
     private const int ClaimedBrokers = 8;
 
     /// <summary>The first of the ports of proxy, console and sample.</summary>
-    private const int FirstServicePort = 8080;
+    private const int FirstCompanionPort = 8080;
 
     // Processes that start together try different blocks first, and a process doesn't soon return to a block that it has released.
     private static int _next = Environment.ProcessId;
@@ -75,7 +78,7 @@ internal sealed class PortBlock : IDisposable
         var offsets = Offsets(SystemPorts.Current.FirstEphemeralPort).ToList();
         return TryReserve(offsets, offset => TryLock(PathOf(folder, offset)), static block => block.ClaimBlocks(), isFree)
             ?? throw new RocketMQSettingException(
-                $"--port-offset auto: all {offsets.Count} blocks of ports below the ephemeral range are taken",
+                $"--port-offset auto: all {offsets.Count} blocks of ports are taken",
                 RocketMQSettingException.Machine);
     }
 
@@ -129,7 +132,7 @@ internal sealed class PortBlock : IDisposable
     {
         var blocks = Enumerable.Range(0, ClaimedBrokers)
             .Select(static broker => LocalPlacement.FirstBrokerPort + broker * LocalPlacement.BrokerPortStep)
-            .Concat([LocalPlacement.FirstNameServerPort, FirstServicePort])
+            .Concat([LocalPlacement.FirstNameServerPort, FirstCompanionPort])
             .SelectMany(port => (int[])[port + Offset - PortsBelow, port + Offset + PortsAbove])
             .Where(static port => port >= FirstConsecutivePort)
             .Select(static port => port - port % Size)
@@ -162,7 +165,8 @@ internal sealed class PortBlock : IDisposable
 
     internal static IEnumerable<int> Offsets(int ephemeralStart)
     {
-        for (var row = 0; row == 0 || HighestPort + row * Stride + StepsBetweenBrokers * Step < ephemeralStart; row++)
+        var end = Math.Min(End, ephemeralStart);
+        for (var row = 0; row == 0 || HighestPort + row * Stride + StepsBetweenBrokers * Step < end; row++)
             for (var step = 1; step <= StepsBetweenBrokers; step++) yield return row * Stride + step * Step;
     }
 

@@ -15,7 +15,7 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly ContextSource _contexts = new(services, typeof(TContext));
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly TimeProvider _time = time ?? SystemClock.Current;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {

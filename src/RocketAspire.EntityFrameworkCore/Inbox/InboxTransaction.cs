@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.EntityFrameworkCore.Publishing;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -37,7 +38,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         SqliteFile.Demand(db);
         var usesIds = keyOf is null;
         keyOf ??= DefaultKeyOf;
-        var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
+        var nowMs = (time ?? SystemClock.Current).GetUtcNow().ToUnixTimeMilliseconds();
         var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
         if (!usesIds) all.ForEach(one => _sharedKeys.Check(one.Message, one.Row));
         var hasRun = false;

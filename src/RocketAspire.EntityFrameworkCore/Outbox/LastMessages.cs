@@ -1,3 +1,5 @@
+using RocketAspire.Client.Common;
+
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>Delays the stop of a process until its own messages have left, because a job may not start again for a long time.</summary>
@@ -11,8 +13,8 @@ internal static class LastMessages
     public static async Task WaitAsync(OutboxTarget target, CancellationToken shutdown)
     {
         if (target.LastCommittedId == 0) return;
-        using var stall = CancellationTokenSource.CreateLinkedTokenSource(shutdown);
-        stall.CancelAfter(LongestStall);
+        using var stall = new CancellationTokenSource(LongestStall, SystemClock.Current);
+        using var link = shutdown.Register(stall.Cancel);
         try
         {
             long? waitingFor = null;
@@ -21,7 +23,7 @@ internal static class LastMessages
                 if (first.Id > target.LastCommittedId) return;
                 if (first.Id != waitingFor) stall.CancelAfter(LongestStall);
                 waitingFor = first.Id;
-                await Task.Delay(Interval, stall.Token).ConfigureAwait(false);
+                await Task.Delay(Interval, SystemClock.Current, stall.Token).ConfigureAwait(false);
             }
         }
         catch (Exception)

@@ -83,7 +83,7 @@ internal static partial class OutboxCodec
         var left = read.DeliverAt - clock.GetUtcNow();
         return left >= TimeSpan.FromMilliseconds(1)
             ? message with { DeliverAt = null, DeliverAfter = left }
-            : message with { DeliverAt = TimeProvider.System.GetUtcNow() };
+            : message with { DeliverAt = SystemClock.Current.GetUtcNow() };
     }
 
     /// <summary>Null also for damaged headers, so that an operator can list such a row.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -24,8 +25,8 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     private readonly PostponedRows _postponed = new(target);
     private readonly HeldSweep _sweep = new(target.Settings.PollInterval, target.Time);
     private readonly TopicPauses _pauses = new(target.Settings.MaxRetryDelay, target.Time);
-    private readonly CancellationTokenSource _sends = new();
-    private readonly CancellationTokenSource _statements = new();
+    private readonly CancellationTokenSource _sends = new(Timeout.InfiniteTimeSpan, SystemClock.Current);
+    private readonly CancellationTokenSource _statements = new(Timeout.InfiniteTimeSpan, SystemClock.Current);
     private bool _stopsLast;
 
     private enum Round

@@ -23,7 +23,7 @@ internal sealed class OutboxTarget
     public OutboxTarget(IServiceProvider services, ContextSource contexts, string connection, string? key, RocketMQOutboxSettings settings)
     {
         (_services, Contexts, Connection, Key, Settings) = (services, contexts, connection, key, settings);
-        Dates = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        Dates = services.GetService<TimeProvider>() ?? SystemClock.Current;
         Time = WaitClock.Of(Dates);
         Database = new(contexts, Time);
         _table = new TableOutboxStore(contexts, connection, Dates);

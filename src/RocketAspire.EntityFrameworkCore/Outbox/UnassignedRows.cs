@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client.Common;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -23,7 +24,7 @@ internal sealed class UnassignedRows(OutboxTarget target)
     public Task<string?> FindForgottenAsync(TimeSpan age, CancellationToken token)
     {
         // A context that is made with new doesn't know the application's clock.
-        var (start, beforeMs) = (NameFor(null), (TimeProvider.System.GetUtcNow() - age).ToUnixTimeMilliseconds());
+        var (start, beforeMs) = (NameFor(null), (SystemClock.Current.GetUtcNow() - age).ToUnixTimeMilliseconds());
         return target.Contexts.RunAsync(db => db.Rows<OutboxRow>()
             .Where(row => row.Connection.StartsWith(start) && row.CreatedAtMs < beforeMs)
             .OrderBy(static row => row.Id).Select(static row => (string?)row.Connection).FirstOrDefaultAsync(token));

@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -55,6 +56,6 @@ internal static class ContextOutboxes
     private static OutboxRow UnassignedRowOf(RocketMQMessage message, string? connection)
     {
         MessageRules.CheckForProducer(message, int.MaxValue);
-        return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), TimeProvider.System);
+        return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), SystemClock.Current);
     }
 }

@@ -26,7 +26,13 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
     /// <summary>Adds the commands, and creates the topics and groups once the cluster is ready.</summary>
     public void Start(IDistributedApplicationBuilder app, IServiceProvider services)
     {
-        if (cluster.Declared.Count == 0) return;
+        if (cluster.Declared.Count == 0)
+        {
+            // Nothing creates a topic that a later handler declares.
+            readiness.NoteDeclarations(awaited: null);
+            return;
+        }
+
         var display = new DeclarationDisplay(cluster, _sync, services);
         var commands = new DeclarationCommands(Connection, display);
         foreach (var child in cluster.Declared)

@@ -21,6 +21,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _firstReady = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ExistingProbe? _existing;
+    private volatile string? _awaited = "the declared topics and groups don't exist yet";
 
     public ClusterReadiness(RocketMQClusterResource cluster)
     {
@@ -38,6 +39,14 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     public Task FirstReady => _firstReady.Task;
 
     public bool WasReady => FirstReady.IsCompleted;
+
+    /// <summary>
+    /// Whether the masters have yet to get the declared topics and groups for the first time. The AppHost creates nothing on an existing
+    /// cluster.
+    /// </summary>
+    public bool AwaitsDeclarations => _awaited is not null && _cluster.Declared.Count > 0 && _cluster.Existing is null;
+
+    public bool WasReadyWithDeclarations => WasReady && !AwaitsDeclarations;
 
     /// <summary>Whether Aspire has called the cluster ready, which it does up to a second after the probes.</summary>
     public bool WasAnnounced { get; private set; }
@@ -91,7 +100,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     {
         foreach (var node in _cluster.Nodes)
             _cluster.HealthChecks.Add(options, node, new(() => HealthOf(node), isStarting: () => !node.State.Probe.WasWell));
-        _cluster.HealthChecks.Add(options, _cluster, new(Health, isStarting: () => !WasReady));
+        _cluster.HealthChecks.Add(options, _cluster, new(Health, isStarting: () => !WasReadyWithDeclarations));
     }
 
     /// <summary>A paused, ended or isolated node is unhealthy. A replica that answers and doesn't keep up is degraded.</summary>
@@ -106,7 +115,9 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     /// <summary>A cluster that has been ready and still stores messages is degraded while a node is missing.</summary>
     public HealthCheckResult Health()
     {
-        if (ProblemsOf(_cluster.Nodes) is not { } problems) return HealthCheckResult.Healthy();
+        var problems = ProblemsOf(_cluster.Nodes);
+        if (AwaitsDeclarations) return HealthCheckResult.Unhealthy(problems ?? _awaited);
+        if (problems is null) return HealthCheckResult.Healthy();
         return WasReady && CanStore ? HealthCheckResult.Degraded(problems) : HealthCheckResult.Unhealthy(problems);
     }
 
@@ -135,6 +146,13 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     }
 
     public void NoteNodeStart() => _started.TrySetResult();
+
+    /// <param name="awaited">Why a declared topic or group isn't in place yet; null when none is left to create.</param>
+    public void NoteDeclarations(string? awaited)
+    {
+        _awaited = awaited;
+        if (awaited is null) Changed?.Invoke();
+    }
 
     public void NoteReadyEvent() => WasAnnounced = true;
 

@@ -76,8 +76,8 @@ internal sealed class ClusterStates
 
         var ofChildren = StateOfChildren(Snapshot(_cluster)!);
         foreach (var child in _cluster.Declared) await SetAsync(child, (ofChildren, null)).ConfigureAwait(false);
-        foreach (var gate in _gates)
-            await SetAsync(gate, gate.StateFor(Snapshot(gate.Target)!, nodes, _readiness.WasReady)).ConfigureAwait(false);
+        var wasReady = _readiness.WasReadyWithDeclarations;
+        foreach (var gate in _gates) await SetAsync(gate, gate.StateFor(Snapshot(gate.Target)!, nodes, wasReady)).ConfigureAwait(false);
     }
 
     /// <summary>The next state of the cluster; null when it keeps this one.</summary>
@@ -89,7 +89,7 @@ internal sealed class ClusterStates
 
         var haveAllEnded = nodes.Count > 0 && nodes.TrueForAll(static node => node.HasEnded);
         var isUnderWay = state == KnownResourceStates.Starting || state == KnownResourceStates.Running;
-        if (haveAllEnded && isUnderWay && !_readiness.WasReady) return KnownResourceStates.FailedToStart;
+        if (haveAllEnded && isUnderWay && !_readiness.WasReadyWithDeclarations) return KnownResourceStates.FailedToStart;
 
         var triesAgain = state == KnownResourceStates.FailedToStart && !haveAllEnded && _mayRun();
         if (triesAgain) return KnownResourceStates.Starting;
@@ -97,7 +97,8 @@ internal sealed class ClusterStates
 
         // Aspire asks for a resource's health as soon as it runs, and then rarely: so the cluster runs once it is ready.
         var isLate = Stopwatch.GetElapsedTime(since) > UsualStartTime;
-        return _readiness.IsReady || isLate ? KnownResourceStates.Running : null;
+        var isReady = _readiness.IsReady && !_readiness.AwaitsDeclarations;
+        return isReady || isLate ? KnownResourceStates.Running : null;
     }
 
     /// <summary>A topic or group has the state of its cluster, but runs only after the cluster has been ready.</summary>

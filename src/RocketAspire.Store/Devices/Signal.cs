@@ -17,6 +17,17 @@ public sealed class Signal
         }
     }
 
+    /// <summary>As the other, and also ends when this clock is ahead of the system's and shows the timeout first.</summary>
+    public void Wait(int timeoutMs, TimeProvider time)
+    {
+        // The system's timers need the pool, and the threads that wait here must also run while it is starved.
+        var needsTimer = !_set && time != TimeProvider.System && timeoutMs != Timeout.Infinite;
+        using var timer = needsTimer ? time.CreateTimer(Wake, this, TimeSpan.FromMilliseconds(timeoutMs), Timeout.InfiniteTimeSpan) : null;
+        Wait(timeoutMs);
+
+        static void Wake(object? signal) => ((Signal)signal!).Set();
+    }
+
     /// <summary>Waits for the signal and resets it. Returns false after the timeout.</summary>
     public bool Wait(int timeoutMs)
     {

@@ -150,7 +150,7 @@ internal sealed class GroupCommit : IDisposable
     {
         while (!_stopping)
         {
-            _signal.Wait(_intervalMs);
+            _signal.Wait(_intervalMs, _time);
             var before = Flushed;
             if (Flush()) _room?.Synced(Flushed - before);
             // The log is poisoned. The thread stays only to wake later waiters, which then fail.

@@ -19,7 +19,7 @@ internal static class NameCompletion
         try
         {
             // Completion is synchronous, and this process does nothing else.
-            var options = (connection.Read(context.ParseResult) with { Timeout = LookupTimeout }).ToOptions(host);
+            var options = (connection.Read(context.ParseResult) with { Timeout = host.RequestTimeout ?? LookupTimeout }).ToOptions(host);
             var names = Task.Run(() => FindAsync(options, subject)).GetAwaiter().GetResult();
             // A name that begins with a hyphen would become an option.
             return names.Where(name => !name.StartsWith('-') && name.StartsWith(context.WordToComplete, StringComparison.OrdinalIgnoreCase))
@@ -34,7 +34,7 @@ internal static class NameCompletion
 
     private static async Task<IReadOnlyList<string>> FindAsync(RocketMQClientOptions options, InputSubject subject)
     {
-        using var limit = new CancellationTokenSource(LookupTimeout);
+        using var limit = new CancellationTokenSource(options.RequestTimeout);
         await using var connection = new RocketMQConnection(options);
         var admin = new RocketMQAdmin(connection, AdminScope.OfService).WithAllGaps(static (_, _) => { });
         return subject switch

@@ -88,7 +88,8 @@ internal sealed record ConnectionChoice
                 + $"{AccessKeyVariable} and {SecretKeyVariable}");
         }
         if (!NameServerList.TryParse(saved.NameServers, out var nameServers, out var problem)) throw ToolException.WrongArgument(problem);
-        var timeout = Timeout ?? TimeSpan.FromTicks(Math.Min(LongestTimeout.Ticks, AllNameServers.Ticks / nameServers.Count));
+        var timeout = Timeout ?? host.RequestTimeout
+            ?? TimeSpan.FromTicks(Math.Min(LongestTimeout.Ticks, AllNameServers.Ticks / nameServers.Count));
         var options = new RocketMQClientOptions
         {
             NameServers = nameServers,

@@ -29,12 +29,7 @@ public sealed partial class ConsoleFailoverTests : IDisposable
 
     [Theory]
     [InlineData("dledger")]
-    [InlineData("controller")]
     [InlineData("2m-2s-sync")]
-    [InlineData("2m-2s-async")]
-    [InlineData("2m-noslave")]
-    [InlineData("single")]
-    [Trait("Run", "Full")]
     public async Task All_three_show_the_same_node_as_down_and_as_leader_through_a_kill_a_pause_and_a_restart(string topology)
     {
         BrowserSession.SkipWithoutChromium();

@@ -69,7 +69,6 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task An_argument_says_whom_a_fault_concerns_and_how_strong_it_is_and_the_answer_what_is_in_force()
     {
         await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
@@ -112,7 +111,6 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Commands_are_disabled_while_they_could_do_nothing_and_a_deep_data_path_has_them_too()
     {
         using var data = new TemporaryFolder();
@@ -175,7 +173,6 @@ public sealed class NodeCommandTests : IDisposable
     private static JsonObject Faults(JsonNode answer, string kind) => answer["inForce"]![kind]!.AsObject();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Consumers_get_messages_twice_and_late_until_the_remedy()
     {
         await using var cluster = await FailoverCluster.StartAsync(_limit.Token);

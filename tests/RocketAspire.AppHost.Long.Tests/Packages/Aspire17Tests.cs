@@ -65,7 +65,6 @@ public sealed class Aspire17Tests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task An_AppHost_in_the_new_project_form_runs_waiting_services_and_a_failover_and_its_lines_reach_the_terminal()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the test gives the tool a terminal with script of util-linux");

@@ -51,7 +51,6 @@ public sealed class AspireEnvironmentsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact(Explicit = true)]
-    [Trait("Run", "Manual")]
     public async Task The_snippets_of_the_manual_publish_and_deploy_with_the_environments_of_Aspire()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "shell scripts stand in for docker, kubectl and helm");

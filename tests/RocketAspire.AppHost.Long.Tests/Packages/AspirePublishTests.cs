@@ -10,7 +10,6 @@ public sealed class AspirePublishTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Publish_do_and_deploy_work_for_an_application_with_a_cluster()
     {
         if ((await Programs.RunAsync(Checkout.Root, null, "dotnet", "tool", "run", "aspire", "--version")).Code != 0)

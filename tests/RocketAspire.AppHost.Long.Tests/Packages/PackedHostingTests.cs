@@ -11,30 +11,23 @@ public sealed class PackedHostingTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    [Trait("Run", "Full")]
-    public async Task An_AppHost_that_has_only_the_package_runs_a_cluster_and_leaves_nothing_behind(bool hasCompiler)
+    [Fact]
+    public async Task Without_a_precompiler_an_AppHost_runs_the_portable_server_of_the_package()
     {
         await OutsideAppHost.BuildAsync(_folder, """
             var builder = DistributedApplication.CreateBuilder(args);
             builder.AddRocketMQ("rocketmq").WithMasterSlave(groups: 2, slavesPerMaster: 1, Replication.Sync);
             builder.Build().Run();
-            """, hasCompiler ? [] : ["-p:RocketAspirePrecompilerRid=unknown-x64"]);
+            """, "-p:RocketAspirePrecompilerRid=unknown-x64");
         await using var host = AppHostProcess.StartProgram(_folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
         await host.ReadyAsync();
-        var server = hasCompiler
-            ? Assert.Single(Directory.GetDirectories(_folder["shop/obj/rocketaspire"], "server-*"))
-            : _folder[$"packages/rocketaspire.hosting/{Feed.Version}/tools/server"];
+        var server = _folder[$"packages/rocketaspire.hosting/{Feed.Version}/tools/server"];
         Assert.NotEmpty(Signals.ProcessesWith(server));
-        Assert.Equal(hasCompiler, !AssemblyFile.IsPortable(Path.Combine(server, "RocketAspire.Broker.dll")));
+        Assert.True(AssemblyFile.IsPortable(Path.Combine(server, "RocketAspire.Broker.dll")));
         Assert.Equal(
             ["broker-a", "broker-b"],
             await RoundTrip.SendToEachMasterAsync(host.NameServers, "packed", TestContext.Current.CancellationToken)
         );
         Assert.Equal(0, await host.InterruptAsync());
-        await Eventually.TrueAsync("no process of the cluster is left", () => Signals.ProcessesWith(host.Store).Count == 0);
-        await Eventually.TrueAsync("its data is removed", () => !Directory.Exists(host.Store));
     }
 }

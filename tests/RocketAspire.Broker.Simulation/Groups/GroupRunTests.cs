@@ -5,23 +5,12 @@ public sealed class GroupRunTests
 {
     /// <summary>These seeds cover all modes, power cuts, lagging slaves and a first start during an outage.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public Task A_group_skips_no_acknowledged_message_in_a_few_seeds() => CheckAsync([4, 12, 14, 20, 21, 23, 27]);
-
-    [Fact]
-    [Trait("Run", "Full")]
-    public async Task A_group_skips_no_acknowledged_message_in_300_seeds()
-    {
-        var outcomes = await CheckAsync([.. Enumerable.Range(1, 300)]);
-
-        var excused = outcomes.Count(static outcome => outcome.Counts.ExcusedBeyondEnd + outcome.Counts.ExcusedNoOffsets > 0);
-        Assert.InRange(excused, 0, outcomes.Count / 5);
-    }
 
     [Fact]
     public void The_same_seed_makes_the_same_steps() => Assert.Equal(GroupPlan.Of(7).Steps, GroupPlan.Of(7).Steps);
 
-    private static async Task<IReadOnlyList<GroupOutcome>> CheckAsync(int[] seeds)
+    internal static async Task<IReadOnlyList<GroupOutcome>> CheckAsync(int[] seeds)
     {
         var outcomes = await GroupRun.RunAsync(seeds, GroupRun.EpisodesAtOnce, static _ => { });
 

@@ -92,7 +92,6 @@ public sealed class ConsumerCallTests
     [InlineData(-1, false, 4, 0)]
     [InlineData(-1, true, 10, 10)]
     [InlineData(long.MaxValue, true, 10, 10)]
-    [Trait("Run", "Long")]
     public async Task Consumers_are_told_where_to_go_on(long timestamp, bool force, long first, long second)
     {
         await using var broker = await TestBroker.StartAsync();

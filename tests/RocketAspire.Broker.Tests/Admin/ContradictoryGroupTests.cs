@@ -12,7 +12,6 @@ public sealed class ContradictoryGroupTests
     private const string Key = "groupProblem_" + Group;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Members_with_different_tags_are_named_with_their_addresses_until_one_leaves()
     {
         await using var broker = await TestBroker.StartAsync();
@@ -58,7 +57,6 @@ public sealed class ContradictoryGroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_client_that_takes_anothers_id_is_told_with_both_addresses()
     {
         await using var broker = await TestBroker.StartAsync();
@@ -74,7 +72,6 @@ public sealed class ContradictoryGroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_connection_that_no_longer_answers_is_no_second_client()
     {
         await using var broker = await TestBroker.StartAsync();

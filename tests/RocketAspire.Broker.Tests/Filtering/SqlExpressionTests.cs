@@ -140,7 +140,6 @@ public sealed class SqlExpressionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public void Long_rows_are_read_and_deep_nesting_is_refused()
     {
         Assert.True(Matches(string.Join(" AND ", Enumerable.Repeat("a = 5", 50_000)), Message));
@@ -163,7 +162,6 @@ public sealed class SqlExpressionTests
 
     /// <summary>Whatever is put in, the parser answers, and what it takes can be evaluated.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public void Random_expressions_neither_throw_nor_hang()
     {
         var seed = Environment.TickCount;

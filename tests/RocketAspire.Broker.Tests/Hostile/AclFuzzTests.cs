@@ -36,7 +36,6 @@ public sealed class AclFuzzTests
     public static TheoryData<string> Kinds => ["deep lists", "deep blocks", "aliases in a key", "aliases of accounts", "a cycle"];
 
     [Fact]
-    [Trait("Run", "Long")]
     public Task Mutated_rules_are_refused_or_can_be_written_and_read_again()
     {
         byte[][] samples = [Encoding.UTF8.GetBytes(Rules), Encoding.UTF8.GetBytes("accounts: []\nother: |\n  text\n")];

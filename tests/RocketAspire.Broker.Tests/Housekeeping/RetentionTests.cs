@@ -18,7 +18,6 @@ public sealed class RetentionTests
     private TestBroker? _broker;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Expired_files_go_at_the_hour_of_deleteWhen_with_their_queue_entries()
     {
         await using var broker = await StartAsync();
@@ -46,7 +45,6 @@ public sealed class RetentionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_disk_that_fills_up_takes_first_the_expired_files_then_all()
     {
         await using var broker = await StartAsync(static o => o with { DeleteWhen = "" });
@@ -89,7 +87,6 @@ public sealed class RetentionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task An_operator_may_ask_at_any_hour()
     {
         await using var broker = await StartAsync(static o => o with { DeleteWhen = "" });
@@ -101,7 +98,6 @@ public sealed class RetentionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_time_can_be_changed_while_the_broker_runs()
     {
         await using var broker = await StartAsync(static o => o with { FileReservedTime = TimeSpan.FromHours(72) });
@@ -113,7 +109,6 @@ public sealed class RetentionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task How_often_it_looks_can_be_changed_while_the_broker_runs()
     {
         await using var broker = await StartAsync();
@@ -145,7 +140,6 @@ public sealed class RetentionTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_delayed_message_is_kept_until_it_was_delivered()
     {
         await using var broker = await StartAsync(change: static o => o with { Store = o.Store with { DelayLevelsMs = [7_200_000] } });

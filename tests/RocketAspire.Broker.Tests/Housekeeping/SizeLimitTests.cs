@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Housekeeping;
 
 /// <summary>A broker with <c>commitLogSizeLimit</c>, small files and a clock that the test moves.</summary>
-[Trait("Run", "Long")]
 public sealed class SizeLimitTests : IDisposable
 {
     private const int FileSize = 4096;

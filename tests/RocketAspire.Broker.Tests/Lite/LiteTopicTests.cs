@@ -73,7 +73,6 @@ public sealed class LiteTopicTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_is_not_acknowledged_comes_again_and_counts_unless_it_was_only_put_off()
     {
         await using var broker = await StartBrokerAsync();

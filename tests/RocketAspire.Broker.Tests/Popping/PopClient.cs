@@ -21,7 +21,7 @@ internal sealed record Popped(MessageRecord Record, PopReceipt Receipt)
 internal static class PopClient
 {
     public const string Group = "poppers";
-    public const long Soon = 300;
+    public const long Brief = 300;
 
     /// <summary>The broker's wait for late acknowledgements, and the millisecond by which a changed receipt follows its pop.</summary>
     public static readonly long GraceMs = (long)new PopOptions().ReviveGrace.TotalMilliseconds + 1;
@@ -53,8 +53,8 @@ internal static class PopClient
         return broker.InvokeAsync(RequestCode.PopMessage, header.ToExtFields(), null, client);
     }
 
-    /// <summary>Brings back the messages that are invisible for <see cref="Soon"/> or less.</summary>
-    public static Task PassInvisibleTimeAsync(this TestBroker broker) => broker.AdvanceAsync(Soon + GraceMs);
+    /// <summary>Brings back the messages that are invisible for <see cref="Brief"/> or less.</summary>
+    public static Task PassInvisibleTimeAsync(this TestBroker broker) => broker.AdvanceAsync(Brief + GraceMs);
 
     /// <summary>Pops and insists on messages.</summary>
     public static async Task<List<Popped>> PoppedAsync(this TestBroker broker, PopMessageRequestHeader header)

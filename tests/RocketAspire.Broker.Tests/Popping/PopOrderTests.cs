@@ -37,12 +37,12 @@ public sealed class PopOrderTests
     {
         await using var broker = await PopTests.StartAsync();
         await PopTests.FillAsync(broker, 3);
-        var first = await broker.PoppedAsync(Ordered(max: 2, invisibleMs: Soon));
+        var first = await broker.PoppedAsync(Ordered(max: 2, invisibleMs: Brief));
         await broker.AckedAsync(first[0]);
 
         // A waiting pop is woken when the time of the message in hand is over.
         var waiting = await PopWaitTests.WaitingAsync(broker, Ordered(pollMs: 20_000));
-        MessageClock.OfTest.Advance(Soon + 1);
+        MessageClock.OfTest.Advance(Brief + 1);
         var again = await waiting;
         Assert.Equal(["m1", "m2"], Read(again).Select(static m => m.Text));
         Assert.Equal("0 qo0%1 1;0 0 0", again.ExtFields["orderCountInfo"]);
@@ -63,7 +63,6 @@ public sealed class PopOrderTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_changed_time_keeps_the_queue_waiting_for_longer()
     {
         await using var broker = await PopTests.StartAsync();

@@ -50,7 +50,6 @@ public sealed class PopPriorityTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_group_may_treat_all_priorities_alike()
     {
         await using var broker = await StartAsync();
@@ -69,12 +68,11 @@ public sealed class PopPriorityTests
     [Theory]
     [InlineData(0, "2 1 0 3")]
     [InlineData(100, "3 2 1 0")]
-    [Trait("Run", "Long")]
     public async Task Messages_that_come_again_are_last_or_first(int probability, string order)
     {
         await using var broker = await StartAsync(pop => pop with { PopFromRetryProbabilityForPriority = probability });
         await FillAsync(broker, each: 1);
-        Assert.Equal("3", Assert.Single(await broker.PoppedAsync(PopHeader(Topic, max: 1, invisibleMs: Soon))).Text);
+        Assert.Equal("3", Assert.Single(await broker.PoppedAsync(PopHeader(Topic, max: 1, invisibleMs: Brief))).Text);
         await broker.PassInvisibleTimeAsync();
         var popped = new List<string>();
         for (var i = 0; i < Queues; i++) popped.Add(Assert.Single(await broker.PoppedAsync(PopHeader(Topic, max: 1))).Text);
@@ -86,7 +84,7 @@ public sealed class PopPriorityTests
     {
         await using var broker = await StartAsync(static pop => pop with { UseSeparateRetryQueue = true });
         await FillAsync(broker, each: 1);
-        Assert.Equal(["3", "2", "1", "0"], (await broker.PoppedAsync(PopHeader(Topic, invisibleMs: Soon))).Select(static m => m.Text));
+        Assert.Equal(["3", "2", "1", "0"], (await broker.PoppedAsync(PopHeader(Topic, invisibleMs: Brief))).Select(static m => m.Text));
         var retries = PopTopics.Retry(Topic, Group, false);
         await broker.PassInvisibleTimeAsync();
         Assert.All(Enumerable.Range(0, Queues), queueId => Assert.Equal(1, broker.Store.QueueBounds(retries, queueId).Max));

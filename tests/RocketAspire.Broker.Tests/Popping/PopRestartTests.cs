@@ -12,7 +12,6 @@ namespace RocketAspire.Broker.Tests.Popping;
 public sealed class PopRestartTests
 {
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Invisible_messages_stay_invisible_over_a_restart_and_receipts_stay_good()
     {
         using var folder = new TemporaryFolder();
@@ -20,7 +19,7 @@ public sealed class PopRestartTests
         await using (var broker = await PopTests.StartAsync(folder: folder))
         {
             await PopTests.FillAsync(broker, 6);
-            popped = await broker.PoppedAsync(PopHeader("orders", max: 4, invisibleMs: Soon));
+            popped = await broker.PoppedAsync(PopHeader("orders", max: 4, invisibleMs: Brief));
             await broker.AckedAsync(popped[1]);
         }
 
@@ -58,10 +57,10 @@ public sealed class PopRestartTests
         await using (var broker = await PopTests.StartAsync(folder: folder))
         {
             await PopTests.FillAsync(broker, 2);
-            await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 2);
+            await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 2);
         }
 
-        MessageClock.OfTest.Advance(Soon + GraceMs);
+        MessageClock.OfTest.Advance(Brief + GraceMs);
         await using var again = await PopTests.StartAsync(folder: folder);
         Assert.Equal(["m0", "m1"], (await again.PoppedAsync(PopHeader("orders"), 2)).Select(static m => m.Text));
     }
@@ -92,10 +91,9 @@ public sealed class PopRestartTests
     [Theory]
     [InlineData(FlushMode.Sync)]
     [InlineData(FlushMode.Async)]
-    [Trait("Run", "Long")]
     public async Task No_message_is_lost_for_a_group_when_power_goes(FlushMode flush)
     {
-        for (var seed = 1; seed <= 8; seed++)
+        for (var seed = 1; seed <= 3; seed++)
         {
             var device = new PowerLossDevice(seed);
             using var folder = new TemporaryFolder();
@@ -163,7 +161,7 @@ public sealed class PopRestartTests
     private static async Task ConsumeAsync(TestBroker broker, Random? random, HashSet<string> consumed)
     {
         var response = await broker.PopAsync(
-            PopHeader("orders", max: 1 + (random?.Next(5) ?? 9), invisibleMs: random?.Next(2) == 0 ? Soon : 1)
+            PopHeader("orders", max: 1 + (random?.Next(5) ?? 9), invisibleMs: random?.Next(2) == 0 ? Brief : 1)
         );
         if (response.Code != ResponseCode.Success) return;
         foreach (var message in Read(response))

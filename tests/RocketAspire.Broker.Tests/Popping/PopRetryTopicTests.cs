@@ -14,7 +14,6 @@ public sealed class PopRetryTopicTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task Groups_with_the_same_name_of_a_retry_topic_get_only_their_own_retries(bool secondComesLater)
     {
         await using var broker = await StartAsync();

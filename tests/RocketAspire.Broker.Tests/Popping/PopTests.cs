@@ -42,7 +42,7 @@ public sealed class PopTests
     {
         await using var broker = await StartAsync();
         await FillAsync(broker, 3);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 3);
+        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 3);
         await broker.AckedAsync(popped[0]);
         await broker.AckedAsync(popped[2]);
         await broker.PassInvisibleTimeAsync();
@@ -61,11 +61,11 @@ public sealed class PopTests
     {
         await using var broker = await StartAsync();
         await broker.SentAsync("orders", "m", properties: TestBroker.Properties(("TAGS", "a"), ("own", "x")));
-        var first = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1));
+        var first = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
         Assert.Equal(0, first.Record.ReconsumeTimes);
 
         await broker.PassInvisibleTimeAsync();
-        var second = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1));
+        var second = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
         Assert.Equal(("orders", "m", 1, 1), (second.Record.Topic, second.Text, second.Record.ReconsumeTimes, second.Receipt.Retry));
         var properties = MessageProperties.Parse(second.Record.Properties.Span);
         Assert.Equal(
@@ -114,7 +114,7 @@ public sealed class PopTests
     {
         await using var broker = await StartAsync();
         await FillAsync(broker, 2);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 2);
+        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 2);
         var longer = await broker.ChangedAsync(popped[0], 60_000);
         await broker.PassInvisibleTimeAsync();
         Assert.Equal((0L, 60_000L), (longer.Receipt.StartOffset, longer.Receipt.InvisibleTime));
@@ -144,7 +144,7 @@ public sealed class PopTests
     {
         await using var broker = await StartAsync();
         await FillAsync(broker, 5);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 5);
+        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 5);
         var receipt = popped[0].Receipt;
         var body = new BatchAckBody(
             "broker-a",
@@ -267,8 +267,8 @@ public sealed class PopTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 2);
         var popped = await broker.PoppedAsync(PopHeader("orders"));
-        await broker.ChangedAsync(popped[0], Soon, suspend: true);
-        await broker.ChangedAsync(popped[1], Soon);
+        await broker.ChangedAsync(popped[0], Brief, suspend: true);
+        await broker.ChangedAsync(popped[1], Brief);
         await broker.PassInvisibleTimeAsync();
         var again = await broker.PoppedAsync(PopHeader("orders"), 2);
         Assert.Equal([("m0", 0), ("m1", 1)], again.Select(static m => (m.Text, m.Record.ReconsumeTimes)).Order());

@@ -51,9 +51,9 @@ public sealed class PopWaitTests
     {
         await using var broker = await PopTests.StartAsync();
         await PopTests.FillAsync(broker, 1);
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1);
         var waiting = await WaitingAsync(broker, PopHeader("orders", pollMs: 20_000));
-        MessageClock.OfTest.Advance(Soon + GraceMs);
+        MessageClock.OfTest.Advance(Brief + GraceMs);
         var again = Assert.Single(Read(await waiting));
         Assert.Equal(("m0", 1), (again.Text, again.Record.ReconsumeTimes));
     }
@@ -85,14 +85,14 @@ public sealed class PopWaitTests
         var waiting = NotifyAsync(broker, pollMs: 20_000);
         await broker.SentAsync("orders", "m", queueId: 1);
         Assert.Equal("true", (await waiting).ExtFields["hasMsg"]);
-        Assert.Equal("m", Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1)).Text);
+        Assert.Equal("m", Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1)).Text);
         waiting = NotifyAsync(broker, pollMs: 100);
         await broker.AdvanceAsync(ms: 100);
         Assert.Equal("false", (await waiting).ExtFields["hasMsg"]);
         // It comes back, and that is told too. Only one request may wait, so the first answer shows that the other one is held.
         Task<RemotingCommand>[] two = [NotifyAsync(broker, pollMs: 20_000), NotifyAsync(broker, pollMs: 20_000)];
         await Task.WhenAny(two);
-        MessageClock.OfTest.Advance(Soon + GraceMs);
+        MessageClock.OfTest.Advance(Brief + GraceMs);
         Assert.Equal(["false", "true"], (await Task.WhenAll(two)).Select(static answer => answer.ExtFields["hasMsg"]).Order());
     }
 

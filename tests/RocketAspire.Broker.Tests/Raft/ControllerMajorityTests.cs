@@ -7,7 +7,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>Elections of a controlled group whose three controllers fail. Each is a relay to the group's one real controller.</summary>
-[Trait("Run", "Long")]
 public sealed class ControllerMajorityTests : IAsyncDisposable
 {
     private NetworkRelay[] _controllers = [];

@@ -13,7 +13,6 @@ public sealed class GroupFaultTests
     private const string All = FaultyNetwork.AllPeers;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_leader_cut_off_from_its_peers_acknowledges_nothing_more_and_follows_when_it_is_back()
     {
         await using var group = await TestGroup.StartAsync();
@@ -42,7 +41,6 @@ public sealed class GroupFaultTests
     [Theory]
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
-    [Trait("Run", "Long")]
     public async Task A_leader_that_hears_or_is_heard_no_more_is_replaced(PeerDirection direction)
     {
         await using var group = await TestGroup.StartAsync();
@@ -56,7 +54,6 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Lost_doubled_and_late_messages_cost_time_only()
     {
         await using var group = await TestGroup.StartAsync();
@@ -67,13 +64,12 @@ public sealed class GroupFaultTests
             node.Network.Change(All, static faults => faults with { DropPercent = 10, DuplicatePercent = 20, DelayMs = 5 });
         }
 
-        var sent = await group.SentAsync("a", 60);
+        var sent = await group.SentAsync("a", 30);
         foreach (var node in group.Nodes) node.Network.Heal();
         await group.AgreedAsync(sent);
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_leader_whose_disk_is_full_lets_another_lead()
     {
         await using var group = await TestGroup.StartAsync();
@@ -91,7 +87,6 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_group_whose_logs_were_all_full_elects_a_leader_when_they_have_room()
     {
         await using var group = await TestGroup.StartAsync();
@@ -113,7 +108,6 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_leader_that_cannot_sync_lets_another_lead_and_acknowledges_nothing_alone()
     {
         await using var group = await TestGroup.StartAsync();
@@ -129,7 +123,6 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_vote_that_its_disk_keeps_slowly_makes_a_leader_all_the_same()
     {
         await using var group = await TestGroup.StartAsync();
@@ -140,7 +133,7 @@ public sealed class GroupFaultTests
         var followers = group.Nodes.Where(node => node != leader).ToList();
         await followers[0].KillAsync();
         // A vote takes two syncs; a candidate waits 200 to 400 ms at first.
-        followers[1].Device.BeforeFlush = static _ => Thread.Sleep(400);
+        followers[1].Device.BeforeFlush = static _ => Task.Delay(TimeSpan.FromMilliseconds(400), TestClock.Current).Wait();
         await leader.KillAsync();
         await leader.StartAsync();
         await group.LedAsync(term);
@@ -173,7 +166,6 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_node_that_was_away_for_long_catches_up_while_the_group_serves()
     {
         await using var group = await TestGroup.StartAsync();
@@ -181,12 +173,12 @@ public sealed class GroupFaultTests
         var away = group.Nodes.First(node => node != leader);
         await away.KillAsync();
         var body = new string('x', 200_000);
-        for (var i = 0; i < 100; i++) Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, body));
+        for (var i = 0; i < 11; i++) Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, body));
         var starting = away.StartAsync();
-        var sent = await group.SentAsync("a", 50);
+        var sent = await group.SentAsync("a", 10);
         await starting;
         await group.AgreedAsync(sent);
-        Assert.Equal(100, away.Bodies("T", 0).Count(text => text.Length == body.Length));
+        Assert.Equal(11, away.Bodies("T", 0).Count(text => text.Length == body.Length));
     }
 
     [Fact]

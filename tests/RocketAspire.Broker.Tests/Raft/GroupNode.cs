@@ -5,6 +5,7 @@ using RocketAspire.Local;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
+using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Raft;
@@ -21,7 +22,7 @@ internal sealed class GroupNode(InProcessNode node, RaftPeer peer, GroupLog log)
     public PowerLossDevice Device { get; set; } = new();
 
     /// <summary>Its connections to peers and name server, in its present life.</summary>
-    public FaultyNetwork Network { get; private set; } = new(TimeProvider.System);
+    public FaultyNetwork Network { get; private set; } = new(TestClock.Current);
 
     /// <summary>Null while it doesn't run.</summary>
     public EmbeddedBroker? Broker => node.Broker;
@@ -30,7 +31,7 @@ internal sealed class GroupNode(InProcessNode node, RaftPeer peer, GroupLog log)
 
     public Task StartAsync(bool forceNewGroup = false)
     {
-        (Network, _forcesNewGroup) = (new FaultyNetwork(TimeProvider.System), forceNewGroup);
+        (Network, _forcesNewGroup) = (new FaultyNetwork(TestClock.Current), forceNewGroup);
         return node.StartAsync(TestContext.Current.CancellationToken);
     }
 

@@ -17,7 +17,6 @@ public sealed class GroupPopTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_next_leader_knows_who_has_which_message()
     {
         await using var group = await TestGroup.StartAsync();
@@ -43,7 +42,6 @@ public sealed class GroupPopTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_no_majority_knows_is_not_handed_out()
     {
         await using var group = await TestGroup.StartAsync();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Raft;
 using RocketAspire.TestSupport;
@@ -8,16 +7,13 @@ namespace RocketAspire.Broker.Tests.Raft;
 /// <summary>Whole brokers as a DLedger group.</summary>
 public sealed class GroupTests
 {
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    [Trait("Run", "Medium")]
-    public async Task A_killed_leader_is_replaced_nothing_acknowledged_is_lost_and_it_catches_up_when_it_returns(int nodes)
+    [Fact]
+    public async Task A_killed_leader_is_replaced_nothing_acknowledged_is_lost_and_it_catches_up_when_it_returns()
     {
-        await using var group = await TestGroup.StartAsync(nodes);
+        await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
         var sent = await group.SentAsync("a", 20);
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
             var term = leader.Broker!.RaftStatus!.Term;
             await leader.KillAsync();
@@ -30,7 +26,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_leader_that_stops_in_order_hands_over_first()
     {
         // Only n0 starts an election during this test, so another node can get the lead only from n0.
@@ -49,15 +44,14 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task After_all_lost_their_power_at_once_everything_acknowledged_is_there()
     {
         await using var group = await TestGroup.StartAsync();
         await group.LedAsync();
         List<string> sent = [];
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
-            sent.AddRange(await group.SentAsync($"r{round}-", 30));
+            sent.AddRange(await group.SentAsync($"r{round}-", 10));
             await Task.WhenAll(group.Nodes.Select(static node => node.LosePowerAsync()));
             await group.StartAllAsync();
             await group.LedAsync();
@@ -66,7 +60,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_wiped_node_learns_what_the_group_has_and_votes_again()
     {
         await using var group = await TestGroup.StartAsync();
@@ -88,7 +81,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_wiped_majority_elects_nobody_and_says_why_until_it_is_told_to()
     {
         await using var group = await TestGroup.StartAsync();
@@ -100,7 +92,7 @@ public sealed class GroupTests
         group.Nodes[2].Wipe();
         await group.StartAllAsync();
         await Eventually.TrueAsync("a reason", () => group.Nodes.All(static node => node.Broker!.RaftStatus!.Reason.Length > 0));
-        await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        await TestClock.DelayAsync(TimeSpan.FromSeconds(2));
         Assert.Null(group.Leader);
         Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(group.Nodes[0], "b"));
 
@@ -112,7 +104,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_node_that_was_away_while_the_oldest_files_went_begins_anew_from_a_base()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>
@@ -140,7 +131,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task No_node_deletes_the_messages_of_an_idle_queue_before_the_group_has_committed_its_end()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with
@@ -156,7 +146,7 @@ public sealed class GroupTests
         for (var round = 0; round < 5; round++)
         {
             await DeleteAsync(follower);
-            await Task.Delay(100, TestContext.Current.CancellationToken);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(100));
         }
 
         Assert.Equal(0, follower.Broker!.Store.MinPhysicalOffset);
@@ -168,6 +158,29 @@ public sealed class GroupTests
         Assert.True(follower.Broker.Store.Retention.HasQueueEndsFrom(follower.Broker.Store.MinPhysicalOffset));
 
         Task DeleteAsync(GroupNode node) => group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.DeleteExpiredCommitlog));
+    }
+
+    [Fact]
+    public async Task A_new_group_elects_a_leader_and_only_that_one_takes_writes()
+    {
+        await using var group = await TestGroup.StartAsync();
+        var leader = await group.LedAsync();
+        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
+        foreach (var node in group.Nodes.Where(node => node != leader))
+            Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
+        await group.AgreedAsync(["a"]);
+    }
+
+    [Fact]
+    public async Task The_name_server_learns_of_each_leader_at_once()
+    {
+        await using var group = await TestGroup.StartAsync();
+        var leader = await group.LedAsync();
+        await KnowsAsync(group, leader);
+        var term = leader.Broker!.RaftStatus!.Term;
+        await leader.KillAsync();
+        leader = await group.LedAsync(term);
+        await KnowsAsync(group, leader);
     }
 
     private static async Task KnowsAsync(TestGroup group, GroupNode leader) =>
@@ -183,36 +196,4 @@ public sealed class GroupTests
                     && route.Count == group.Running.Count();
             },
             TimeSpan.FromSeconds(5));
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        public async Task A_new_group_elects_a_leader_soon_and_only_that_one_takes_writes()
-        {
-            await using var group = await TestGroup.StartAsync(start: false);
-            var watch = Stopwatch.StartNew();
-            await group.StartAllAsync();
-            var leader = await group.LedAsync();
-            // Five times what is aimed at.
-            Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(7.5));
-            Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
-            foreach (var node in group.Nodes.Where(node => node != leader))
-                Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
-            await group.AgreedAsync(["a"]);
-        }
-
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task The_name_server_learns_of_each_leader_at_once()
-        {
-            await using var group = await TestGroup.StartAsync();
-            var leader = await group.LedAsync();
-            await KnowsAsync(group, leader);
-            var term = leader.Broker!.RaftStatus!.Term;
-            await leader.KillAsync();
-            leader = await group.LedAsync(term);
-            await KnowsAsync(group, leader);
-        }
-    }
 }

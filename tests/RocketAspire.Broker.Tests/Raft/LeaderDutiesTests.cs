@@ -13,7 +13,6 @@ namespace RocketAspire.Broker.Tests.Raft;
 public sealed class LeaderDutiesTests
 {
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Like_a_release_a_new_leader_grants_a_lock_that_another_client_holds()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with { BehaveLike = ImitatedRelease.V4_9 });
@@ -39,12 +38,11 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_groups_address_moves_with_its_leader()
     {
         var shared = new IPEndPoint(IPAddress.Loopback, FreePorts.Next());
         await using var group = await TestGroup.StartAsync(change: o => o with { Raft = o.Raft! with { LeaderAddress = shared } });
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
             var leader = await group.LedAsync(round);
             await Eventually.TrueAsync("a send through the group's address", async () =>
@@ -98,7 +96,6 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_preferred_node_takes_over_when_the_group_is_steady()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with { Raft = o.Raft! with { PreferredLeaderId = "n2" } });
@@ -114,7 +111,6 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Who_holds_a_lock_keeps_it_when_the_leader_changes_and_nobody_else_gets_it()
     {
         await using var group = await TestGroup.StartAsync();
@@ -136,7 +132,6 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_holder_that_answers_a_new_leader_too_late_is_not_refused_and_gets_its_lock_when_it_asks_again()
     {
         await using var group = await TestGroup.StartAsync();
@@ -151,6 +146,32 @@ public sealed class LeaderDutiesTests
         Assert.Equal(ResponseCode.SystemBusy, (await LockAsync(holder, leader, "c1")).Code);
         isBusy = false;
         Assert.Equal(1, await LockedAsync(holder, leader, "c1"));
+    }
+
+    [Fact]
+    public async Task Locks_are_the_leaders_and_a_new_one_grants_none_until_old_ones_have_ended()
+    {
+        await using var group = await TestGroup.StartAsync(change: static o =>
+            o with
+            {
+                Raft = o.Raft! with { QueueLockGrace = TimeSpan.FromSeconds(3) },
+            }
+        );
+        var leader = await group.LedAsync();
+        Assert.Equal(1, await LockedAsync(group, leader, "c1"));
+        // Not an answer without queues: the client would give up those that it has.
+        foreach (var node in group.Nodes.Where(node => node != leader))
+        {
+            Assert.Equal(
+                ResponseCode.ServiceNotAvailable,
+                (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
+            );
+        }
+        var term = leader.Broker!.RaftStatus!.Term;
+        await leader.KillAsync();
+        leader = await group.LedAsync(term);
+        Assert.Equal(0, await LockedAsync(group, leader, "c2"));
+        await Eventually.TrueAsync("the lock to be granted", async () => await LockedAsync(group, leader, "c2") == 1);
     }
 
     /// <summary>A consumer that tells since when it holds its queue.</summary>
@@ -179,36 +200,5 @@ public sealed class LeaderDutiesTests
     {
         var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody(client)));
         return LockedQueuesBody.Decode(answer.Body.Span).Queues.Count;
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task Locks_are_the_leaders_and_a_new_one_grants_none_until_old_ones_have_ended()
-        {
-            await using var group = await TestGroup.StartAsync(change: static o =>
-                o with
-                {
-                    Raft = o.Raft! with { QueueLockGrace = TimeSpan.FromSeconds(3) },
-                }
-            );
-            var leader = await group.LedAsync();
-            Assert.Equal(1, await LockedAsync(group, leader, "c1"));
-            // Not an answer without queues: the client would give up those that it has.
-            foreach (var node in group.Nodes.Where(node => node != leader))
-            {
-                Assert.Equal(
-                    ResponseCode.ServiceNotAvailable,
-                    (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
-                );
-            }
-            var term = leader.Broker!.RaftStatus!.Term;
-            await leader.KillAsync();
-            leader = await group.LedAsync(term);
-            Assert.Equal(0, await LockedAsync(group, leader, "c2"));
-            await Eventually.TrueAsync("the lock to be granted", async () => await LockedAsync(group, leader, "c2") == 1);
-        }
     }
 }

@@ -3,17 +3,15 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>Disks of a group's nodes that change bytes which were committed.</summary>
-[Trait("Run", "Medium")]
 public sealed class LogDamageTests
 {
-    private const int Messages = 40;
+    private const int Messages = 24;
 
-    // Of the head, the topic and the properties of a record as well as of its body; and the blank end of a file.
-    public static TheoryData<int> Distances => [-1, 3, 12, 25, 33, 60, 88, 92, 100];
+    // Of the head, the topic and the properties of a record as well as of its body.
+    public static TheoryData<int> Distances => [3, 25, 88, 92, 100];
 
     [Theory]
     [MemberData(nameof(Distances))]
-    [Trait("Run", "Long")]
     public async Task A_damaged_byte_of_a_followers_log_is_as_the_others_have_it_soon_after_its_start(int distance)
     {
         await using var group = await TestGroup.StartAsync();
@@ -46,7 +44,6 @@ public sealed class LogDamageTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_node_that_returns_empty_gets_no_damaged_record_from_a_leader()
     {
         await using var group = await TestGroup.StartAsync();

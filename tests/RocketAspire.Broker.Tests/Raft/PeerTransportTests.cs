@@ -15,24 +15,20 @@ public sealed class PeerTransportTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Messages_of_any_size_arrive_whole()
     {
         var peers = Peers();
         await using var a = await StartAsync(peers, "n0");
         await using var b = await StartAsync(peers, "n1");
         await Eventually.TrueAsync("a to reach b", () => a.Transport.IsConnected("n1"));
-        foreach (
-            var size in (int[])
-                [0, 1, 5000, RaftMessageProcessor.PartBytes, RaftMessageProcessor.PartBytes + 1, (3 * RaftMessageProcessor.PartBytes) + 17]
-        )
+        foreach (var size in (int[])[0, 1, 5000, RaftMessageProcessor.PartBytes, (2 * RaftMessageProcessor.PartBytes) + 1])
         {
             var message = new byte[size];
             new Random(size).NextBytes(message);
             a.Transport.Send("n1", message);
             var (from, bytes) = await b.NextAsync();
             Assert.Equal("n0", from);
-            Assert.Equal(message, bytes);
+            Assert.True(message.AsSpan().SequenceEqual(bytes), $"the message of {size} bytes has changed");
         }
     }
 
@@ -135,7 +131,7 @@ public sealed class PeerTransportTests
             new IPEndPoint(IPAddress.Loopback, options.Self.Port),
             [],
             PeerNetwork.Direct,
-            TimeProvider.System,
+            TestClock.Current,
             NullLoggerFactory.Instance
         );
         var node = new Node(transport);

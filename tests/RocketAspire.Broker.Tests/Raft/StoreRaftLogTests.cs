@@ -3,6 +3,7 @@ using RocketAspire.Broker.Raft;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Raft;
 using RocketAspire.Store;
+using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Raft;
@@ -83,7 +84,7 @@ public sealed class StoreRaftLogTests
                 IndexEnabled = false,
             },
             new PowerLossDevice(),
-            TimeProvider.System,
+            TestClock.Current,
             NullLoggerFactory.Instance,
             CancellationToken.None
         );

@@ -27,6 +27,7 @@ internal sealed class TestGroup : IAsyncDisposable
         {
             Logs = name => name.StartsWith(group.Name, StringComparison.Ordinal) ? _log : NullLoggerFactory.Instance,
             Time = MessageClock.OfTest,
+            NameServerTime = TestClock.Current,
             Device = name => Named(name).Device,
             ConfigureBroker = (name, options) => change(Named(name).Configure(options)),
         });

@@ -25,7 +25,6 @@ public sealed class RecordedExchangeTests
     [Theory]
     [InlineData("pop-returns")]
     [InlineData("timer-retried")]
-    [Trait("Run", "Long")]
     public async Task The_broker_repeats_the_recorded_answers_that_follow_a_wait(string name)
     {
         await using var broker = await ReleaseBroker.StartAsync("5.5", "messageDelayLevel=1s 1s 1s");
@@ -70,7 +69,6 @@ public sealed class RecordedExchangeTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_batch_with_a_delivery_time_never_arrives()
     {
         var logs = new CollectedLogs();

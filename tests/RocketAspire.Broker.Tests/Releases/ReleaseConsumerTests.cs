@@ -7,7 +7,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>Heartbeats, pulls and offsets on a broker with <c>behaveLike</c>.</summary>
-[Trait("Run", "Medium")]
 public sealed class ReleaseConsumerTests
 {
     private const string Group = "consumers";

@@ -11,7 +11,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>Pops and timed messages on a broker with <c>behaveLike</c>.</summary>
-[Trait("Run", "Medium")]
 public sealed class ReleasePopTests : IDisposable
 {
     private readonly CollectedLogs _logs = new();

@@ -13,7 +13,6 @@ public sealed class ReleaseReplicationTests
     [InlineData("4.9", "inSyncReplicas=1", ResponseCode.SlaveNotAvailable)]
     [InlineData("5.3", "", ResponseCode.Success)]
     [InlineData("5.3", "inSyncReplicas=2", ResponseCode.FlushSlaveTimeout)]
-    [Trait("Run", "Long")]
     public async Task A_synchronous_master_without_its_slave_answers_as_the_release_does(string? release, string setting, int code)
     {
         await using var broker = await ReleaseBroker.StartAsync(release, "brokerRole=SYNC_MASTER", "slaveTimeout=500", setting);

@@ -9,7 +9,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>The replicas of 5.5.0, which copy no consumer offsets once a consumer has pulled from their leader.</summary>
-[Trait("Run", "Medium")]
 public sealed class UncopiedOffsetTests
 {
     private const string Topic = "T";
@@ -65,7 +64,6 @@ public sealed class UncopiedOffsetTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Followers_with_the_repair_copy_offsets_after_a_pull()
     {
         var repair = PropertiesFile.Parse("offsetsRepairState=applied");
@@ -80,7 +78,6 @@ public sealed class UncopiedOffsetTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Followers_copy_the_offsets_of_a_leader_from_which_nothing_has_pulled()
     {
         await using var group = await TestGroup.StartAsync(change: Like55);
@@ -95,7 +92,6 @@ public sealed class UncopiedOffsetTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task After_a_failover_a_group_that_pops_gets_its_history_again()
     {
         await using var group = await TestGroup.StartAsync(change: Like55);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -35,7 +34,6 @@ public sealed class BrokerPairTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_slave_serves_reads_and_refuses_writes_and_knows_a_topic_at_once()
     {
         var (master, slave) = await StartPairAsync(FlushMode.Async);
@@ -179,13 +177,12 @@ public sealed class BrokerPairTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_master_and_a_slave_find_each_other_by_their_name_server_in_either_order_of_start()
     {
         await using var nameServer = await EmbeddedNameServer.StartAsync(
             new NameServerOptions { Listen = [new(IPAddress.Loopback, 0)] },
             NullLoggerFactory.Instance,
-            TimeProvider.System,
+            TestClock.Current,
             TestContext.Current.CancellationToken
         );
         _nameServer = nameServer.Endpoint.ToString();
@@ -193,59 +190,8 @@ public sealed class BrokerPairTests : IAsyncDisposable
         await Task.WhenAny(slave.Node.Registered, Task.Delay(TestBroker.Long, TestContext.Current.CancellationToken));
         Assert.True(slave.Node.MasterSlave!.WantsMaster);
 
-        var watch = Stopwatch.StartNew();
         var master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null);
         await SentAsync(master);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{watch.ElapsedMilliseconds} ms from the master's start to the first safe send");
-    }
-
-    /// <summary>Not a test of a limit: prints what synchronous replication costs. Run by name, with <c>-explicit only</c>.</summary>
-    [Theory(Explicit = true)]
-    [InlineData(BrokerRole.AsyncMaster, FlushMode.Async)]
-    [InlineData(BrokerRole.AsyncMaster, FlushMode.Sync)]
-    [InlineData(BrokerRole.SyncMaster, FlushMode.Async)]
-    [InlineData(BrokerRole.SyncMaster, FlushMode.Sync)]
-    [Trait("Run", "Manual")]
-    public async Task Measure_sends_a_second_and_latency(BrokerRole role, FlushMode flush)
-    {
-        var master = await StartAsync(flush, role, null);
-        await StartAsync(flush, BrokerRole.Slave, master);
-        await SentAsync(master);
-        var body = new byte[1024];
-        for (var senders = 64; senders > 0; senders -= 63)
-        {
-            await RunSendersAsync(master, senders, TimeSpan.FromSeconds(2), body);
-            var (count, elapsed, latencies) = await RunSendersAsync(master, senders, TimeSpan.FromSeconds(5), body);
-            latencies.Sort();
-            TestContext.Current.TestOutputHelper!.WriteLine(
-                $"{role} {flush}: {senders} senders, {count / elapsed.TotalSeconds:0} sends/s, median "
-                    + $"{latencies[latencies.Count / 2]:0.000} ms, p99 {latencies[latencies.Count * 99 / 100]:0.000} ms"
-            );
-        }
-    }
-
-    private static async Task<(int Count, TimeSpan Elapsed, List<double> Latencies)> RunSendersAsync(
-        TestBroker master,
-        int senders,
-        TimeSpan time,
-        byte[] body
-    )
-    {
-        var watch = Stopwatch.StartNew();
-        var runs = await Task.WhenAll(Enumerable.Range(0, senders).Select(i => Task.Run(async () =>
-        {
-            var latencies = new List<double>();
-            while (watch.Elapsed < time)
-            {
-                var start = Stopwatch.GetTimestamp();
-                var answer = await master.SendAsync(TestBroker.Header("T", i % 4), body);
-                Assert.Equal(ResponseCode.Success, answer.Code);
-                latencies.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
-            }
-            return latencies;
-        })));
-        var all = runs.SelectMany(run => run).ToList();
-        return (all.Count, watch.Elapsed, all);
     }
 
     private static Task SentAsync(TestBroker master) =>

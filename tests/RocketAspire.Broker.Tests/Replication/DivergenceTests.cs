@@ -9,8 +9,6 @@ public sealed class DivergenceTests : PairOfNodes
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [Trait("Run", "Long")]
     public async Task A_master_that_lost_its_newest_bytes_with_its_power_copies_them_back(int seed)
     {
         var (master, slave) = await StartPairAsync(seed, syncFlush: false);

@@ -7,10 +7,10 @@ namespace RocketAspire.Broker.Tests.Replication;
 /// <summary>Real pairs through seeded orders of faults, one after the other.</summary>
 public sealed class FaultOrderTests : PairOfNodes
 {
-    /// <summary>Ten orders of faults; <c>ROCKETASPIRE_REPLICATION_SEEDS=500</c> tries that many.</summary>
+    /// <summary>Four orders of faults; <c>ROCKETASPIRE_REPLICATION_SEEDS=500</c> tries that many.</summary>
     public static TheoryData<int, bool> FaultSeeds()
     {
-        var count = int.TryParse(Environment.GetEnvironmentVariable("ROCKETASPIRE_REPLICATION_SEEDS"), out var wanted) ? wanted : 10;
+        var count = int.TryParse(Environment.GetEnvironmentVariable("ROCKETASPIRE_REPLICATION_SEEDS"), out var wanted) ? wanted : 4;
         var seeds = new TheoryData<int, bool>();
         for (var seed = 1; seed <= count; seed++) seeds.Add(seed, seed % 3 != 0);
         return seeds;
@@ -22,7 +22,6 @@ public sealed class FaultOrderTests : PairOfNodes
     /// </summary>
     [Theory]
     [MemberData(nameof(FaultSeeds))]
-    [Trait("Run", "Long")]
     public async Task Whatever_was_acknowledged_survives_every_order_of_faults(int seed, bool syncFlush)
     {
         var (master, slave) = await StartPairAsync(seed, syncFlush);

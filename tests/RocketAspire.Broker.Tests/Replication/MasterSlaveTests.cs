@@ -251,6 +251,19 @@ public sealed class MasterSlaveTests : IAsyncDisposable
         Assert.False(master.Replication.Writes.AcceptsWrites(out _));
     }
 
+    [Fact]
+    public async Task Tables_arrive_at_once()
+    {
+        var (master, slave) = await StartPairAsync();
+        for (var i = 0; i < 20; i++)
+        {
+            master.Topics.Text = $"topics {i}";
+            await Eventually.TrueAsync("the topics", () => slave.Topics.Text == $"topics {i}", TimeSpan.FromSeconds(2));
+            master.Offsets.Text = $"offsets {i}";
+            await Eventually.TrueAsync("the offsets", () => slave.Offsets.Text == $"offsets {i}", TimeSpan.FromSeconds(2));
+        }
+    }
+
     private static async Task SendManyAsync(ReplicaNode master, int count)
     {
         for (var i = 0; i < count; i++) Assert.Equal(ReplicationAck.Ok, await master.SendAsync(Text(i)));
@@ -307,22 +320,5 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes) await node.DisposeAsync();
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime : PairOfNodes
-    {
-        [Fact]
-        public async Task Tables_arrive_at_once()
-        {
-            var (master, slave) = await StartPairAsync(seed: 1, syncFlush: false);
-            for (var i = 0; i < 20; i++)
-            {
-                master.Topics.Text = $"topics {i}";
-                await Eventually.TrueAsync("the topics", () => slave.Topics.Text == $"topics {i}", TimeSpan.FromSeconds(2));
-                master.Offsets.Text = $"offsets {i}";
-                await Eventually.TrueAsync("the offsets", () => slave.Offsets.Text == $"offsets {i}", TimeSpan.FromSeconds(2));
-            }
-        }
     }
 }

@@ -211,6 +211,29 @@ public sealed class PlainHaTests : IAsyncDisposable
         await second.Store.DisposeAsync();
     }
 
+    [Fact]
+    public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
+    {
+        await using var master = new ReplicaNode
+        {
+            Role = ReplicationRole.Master,
+            Configure = static options => options with
+            {
+                SyncMaster = true,
+                SlaveTimeout = TimeSpan.FromMilliseconds(100),
+                HaHousekeepingInterval = TimeSpan.FromSeconds(2),
+            },
+        };
+        await master.StartAsync();
+        using var slave = await HaStub.ConnectAsync(master.HaPort);
+        await slave.ReportAsync(0);
+        await Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));
+        await Eventually.TrueAsync("12", async () => await master.SendAsync("hello") == ReplicationAck.SlaveTimeout);
+        await Eventually.TrueAsync("11, since the silent one was closed", async () =>
+            await master.SendAsync("hello") == ReplicationAck.SlaveNotAvailable
+        );
+    }
+
     private static async Task UntilReportedAsync(HaStub master, Func<long, bool> enough)
     {
         while (!enough(await master.ReadReportAsync()))
@@ -259,33 +282,5 @@ public sealed class PlainHaTests : IAsyncDisposable
             RemotingCommand request,
             CancellationToken cancellationToken
         ) => new(request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
-    }
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
-        {
-            await using var master = new ReplicaNode
-            {
-                Role = ReplicationRole.Master,
-                Configure = static options => options with
-                {
-                    SyncMaster = true,
-                    SlaveTimeout = TimeSpan.FromMilliseconds(100),
-                    HaHousekeepingInterval = TimeSpan.FromSeconds(2),
-                },
-            };
-            await master.StartAsync();
-            using var slave = await HaStub.ConnectAsync(master.HaPort);
-            await slave.ReportAsync(0);
-            await Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));
-            await Eventually.TrueAsync("12", async () => await master.SendAsync("hello") == ReplicationAck.SlaveTimeout);
-            await Eventually.TrueAsync("11, since the silent one was closed", async () =>
-                await master.SendAsync("hello") == ReplicationAck.SlaveNotAvailable
-            );
-        }
     }
 }

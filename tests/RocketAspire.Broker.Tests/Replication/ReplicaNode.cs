@@ -62,7 +62,7 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
         Offsets = new("consumerOffset.json");
         var topics = Topics;
         Replication = ReplicationFactory.Create(
-            Configure(DefaultOptions()), Store, [Topics, Offsets], table => table == topics, _client, _device, TimeProvider.System, Logs);
+            Configure(DefaultOptions()), Store, [Topics, Offsets], table => table == topics, _client, _device, TestClock.Current, Logs);
         await Replication.StartAsync(token);
         _server = await RemotingServer.StartAsync(
             [new(IPAddress.Loopback, Port)], new RequestDispatcher(Replication.Processors, Logs.CreateLogger("dispatcher")),
@@ -82,7 +82,7 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
             IndexEntries = 400,
             BootId = () => _bootId,
         },
-        _device, TimeProvider.System, Logs, TestContext.Current.CancellationToken);
+        _device, TestClock.Current, Logs, TestContext.Current.CancellationToken);
 
     /// <summary>In order, as by SIGTERM.</summary>
     public async Task StopAsync()

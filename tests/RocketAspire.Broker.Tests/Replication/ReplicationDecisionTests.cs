@@ -116,7 +116,6 @@ public sealed class ReplicationDecisionTests
         Assert.Equal(new ReplicationAction.StreamFrom(600), Decide(Log(400, 700, (3, 650)), true, Log(0, 600, (1, 0), (2, 300)), AllSame));
 
     [Fact]
-    [Trait("Run", "Long")]
     public void Every_small_pair_of_logs_gets_an_action_that_deletes_nothing_confirmed()
     {
         // All histories of up to three epochs within a few bytes; the truth of agreement is computed from the bytes.

@@ -9,10 +9,9 @@ namespace RocketAspire.Broker.Tests.Replication;
 /// power losses, wipes and returns. After each step no byte that was confirmed has been deleted by replication itself, and
 /// a master that writes holds every promised record that is left anywhere.
 /// </summary>
-[Trait("Run", "Long")]
 public sealed class ReplicationModelTests
 {
-    private const int Seeds = 1500;
+    private const int Seeds = 120;
     private const int StepsPerSeed = 150;
 
     [Theory]

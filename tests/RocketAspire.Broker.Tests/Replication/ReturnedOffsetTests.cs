@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Replication;
 
 /// <summary>Offsets that consumers commit at a slave.</summary>
-[Trait("Run", "Medium")]
 public sealed class ReturnedOffsetTests
 {
     private static readonly string[] Groups = ["ahead", "behind", "beyond", "reset", "recreated"];

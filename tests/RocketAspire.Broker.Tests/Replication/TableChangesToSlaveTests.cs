@@ -54,7 +54,6 @@ public sealed class TableChangesToSlaveTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Tables_that_no_frame_holds_reach_a_new_slave_and_return_to_a_master_that_lost_its_store()
     {
         var master = await StartMasterAsync();

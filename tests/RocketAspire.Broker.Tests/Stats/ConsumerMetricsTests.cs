@@ -99,7 +99,7 @@ public sealed class ConsumerMetricsTests
         await using var broker = await StartAsync();
         using var metrics = new MetricsListener(broker);
         await broker.SentAsync("orders", "m");
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1);
         Assert.Equal((1, 0), (Revive("in", "CK"), Revive("out", "CK")));
         Assert.Equal(
             "consumer_group=poppers put_status=PUT_OK revive_message_type=CK topic=orders", metrics.Labels("pop_revive_in_message_total"));
@@ -119,18 +119,17 @@ public sealed class ConsumerMetricsTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_a_full_disk_keeps_from_being_revived_is_the_revivers_lag()
     {
         var faults = new Faults.DiskFaults();
         await using var broker = await StartAsync(new Faults.FaultyDevice(new FileSystemDevice(), faults));
         using var metrics = new MetricsListener(broker);
         await broker.SentAsync("orders", "m");
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1);
         // A full disk would also stop the dispatch of the check point.
         broker.Node.Store.WaitForDispatch();
         faults.IsFull = true;
-        await broker.AdvanceAsync(Soon + GraceMs);
+        await broker.AdvanceAsync(Brief + GraceMs);
         await broker.AdvanceAsync(ms: 50);
         Assert.Equal(1, Lag());
         Assert.Equal(51, metrics.Collect("pop_revive_latency").Max(static queue => queue.Value));

@@ -12,7 +12,6 @@ public sealed class RecallTests
     private static BrokerOptions Enabled(BrokerOptions options) => options with { RecallMessageEnable = true };
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_message_that_is_taken_back_never_comes()
     {
         await using var broker = await TestBroker.StartAsync(Enabled);

@@ -12,7 +12,6 @@ using RocketAspire.TestSupport.Disks;
 namespace RocketAspire.Broker.Tests.Timers;
 
 /// <summary>Timed messages survive the failure of the broker that stored them.</summary>
-[Trait("Run", "Long")]
 public sealed class TimerFailoverTests
 {
     private static long Now => MessageClock.OfTest.NowMs;

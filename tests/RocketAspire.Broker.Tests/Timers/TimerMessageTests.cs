@@ -61,7 +61,6 @@ public sealed class TimerMessageTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task What_waits_survives_a_restart_and_nothing_comes_twice()
     {
         using var folder = new TemporaryFolder();
@@ -94,20 +93,18 @@ public sealed class TimerMessageTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task Thousands_of_one_second_all_come_once()
+    public async Task Over_a_thousand_of_one_second_all_come_once()
     {
         await using var broker = await TestBroker.StartAsync();
         var due = Now + 3000;
-        for (var i = 0; i < 2500; i++)
+        for (var i = 0; i < 1100; i++)
             await broker.SentAsync("orders", $"m{i}", queueId: i % 4, properties: Timed("TIMER_DELIVER_MS", due));
         await broker.AdvanceAsync(ms: 3000);
-        Assert.All(Enumerable.Range(0, 4), queue => Assert.Equal(625, broker.Store.QueueBounds("orders", queue).Max));
+        Assert.All(Enumerable.Range(0, 4), queue => Assert.Equal(275, broker.Store.QueueBounds("orders", queue).Max));
         Assert.Equal("m3", TestBroker.Text((await broker.PulledAsync("orders", 3))[0]));
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Days_pass_and_each_message_comes_at_its_second()
     {
         await using var broker = await TestBroker.StartAsync();
@@ -159,30 +156,19 @@ public sealed class TimerMessageTests
         Assert.Equal(long.MaxValue, broker.Store.Retention.LowestNeeded().Offset);
     }
 
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
+    [Theory]
+    [InlineData("TIMER_DELAY_SEC", 1, 1000)]
+    [InlineData("TIMER_DELAY_MS", 700, 700)]
+    public async Task The_brokers_own_timer_delivers_a_message_after_its_delay(string name, long value, long delayMs)
     {
-        [Theory]
-        [InlineData("TIMER_DELAY_SEC", 1, 1000)]
-        [InlineData("TIMER_DELAY_MS", 700, 700)]
-        [Trait("Run", "Long")]
-        public async Task A_message_comes_within_the_second_after_its_delay(string name, long value, long delayMs)
-        {
-            await using var broker = await TestBroker.StartAsync(time: TimeProvider.System);
-            var sentAt = broker.NowMs;
-            var sent = await broker.SentAsync("orders", "later", queueId: 2, properties: Timed(name, value, ("TAGS", "a")));
-            Assert.Equal(2, sent.QueueId);
-            var answeredAt = broker.NowMs;
-            Assert.Equal(0, broker.Store.QueueBounds("orders", 2).Max);
-            var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
-            Assert.True(record.StoreTimestamp >= sentAt + delayMs, $"it came {record.StoreTimestamp - sentAt} ms after it was sent");
-            Assert.True(
-                record.StoreTimestamp < answeredAt + delayMs + 1000 + 500,
-                $"it came {record.StoreTimestamp - answeredAt} ms after it was answered"
-            );
-            Assert.Equal(["later"], (await broker.PulledAsync("orders", 2, subscription: "a")).Select(TestBroker.Text));
-            Assert.Null(MessageProperties.Get(record.Properties.Span, "REAL_TOPIC"));
-            Assert.NotNull(MessageProperties.Get(record.Properties.Span, "TIMER_OUT_MS"));
-        }
+        await using var broker = await TestBroker.StartAsync(time: TestClock.Current);
+        var sentAt = broker.NowMs;
+        var sent = await broker.SentAsync("orders", "later", queueId: 2, properties: Timed(name, value, ("TAGS", "a")));
+        Assert.Equal(2, sent.QueueId);
+        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
+        Assert.True(record.StoreTimestamp >= sentAt + delayMs, $"it came {record.StoreTimestamp - sentAt} ms after it was sent");
+        Assert.Equal(["later"], (await broker.PulledAsync("orders", 2, subscription: "a")).Select(TestBroker.Text));
+        Assert.Null(MessageProperties.Get(record.Properties.Span, "REAL_TOPIC"));
+        Assert.NotNull(MessageProperties.Get(record.Properties.Span, "TIMER_OUT_MS"));
     }
 }

@@ -1,9 +1,7 @@
 using RocketAspire.Broker.Timers;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Timers;
 
-[Collection<AloneInTheProcess>]
 public sealed class TimerWheelTests
 {
     private const long Hour = TimerWheel.WindowMs;
@@ -75,7 +73,7 @@ public sealed class TimerWheelTests
         Assert.Equal([false, true, false, true], Covered(wheel.Delivered(1000, 3, 1), dues));
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public void A_million_messages_of_one_hour_take_less_than_64_MB()
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);

@@ -21,10 +21,10 @@ public abstract class ConsumerContract(bool isOrdered)
     public async Task Three_types_of_two_topics_arrive_once_as_the_registered_serializer_wrote_them()
     {
         await using var shop = await Shop.OpenAsync();
-        var events = Shop.Events(1, 60);
-        await shop.SendAsync(events[..40]);
+        var events = Shop.Events(1, 24);
+        await shop.SendAsync(events[..12]);
         await shop.StartAsync(Add);
-        await shop.SendAsync(events[40..]);
+        await shop.SendAsync(events[12..]);
         await shop.DoneAsync(events);
         Assert.Equal(events, shop.Done.OrderBy(static one => one.OrderNumber));
         AssertOrder(shop.Done);
@@ -40,11 +40,10 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_second_instance_takes_a_share_and_then_everything_when_the_first_stops()
     {
         await using var shop = await Shop.OpenAsync();
-        var first = await shop.StartAsync(Add, static (_, token) => Task.Delay(TimeSpan.FromMilliseconds(5), token));
+        var first = await shop.StartAsync(Add, static (_, _) => TestClock.DelayAsync(TimeSpan.FromMilliseconds(5)));
         await shop.DeliverAsync(Shop.Events(1, 6));
         var (sent, shared) = (6, 0);
         await shop.StartAsync(Add, (_, _) => Task.FromResult(Interlocked.Increment(ref shared)));
@@ -60,7 +59,6 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_stop_leaves_its_cancelled_message_to_the_next_instance_even_without_retries()
     {
         await using var shop = await Shop.OpenAsync();
@@ -75,24 +73,20 @@ public abstract class ConsumerContract(bool isOrdered)
         AssertOrder(shop.Done);
     }
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task Deliveries_resume_within_15_seconds_after_all_connections_have_died_in_silence()
+    internal async Task ResumesAfterSilenceAsync()
     {
         await using var shop = await Shop.OpenAsync();
         var relay = shop.Cluster.StartRelay();
         await shop.StartAsync(Add, address: relay.NameServers);
         await shop.DeliverAsync(Shop.Events(1, 6));
         relay.Silence();
-        var silent = Stopwatch.StartNew();
+        var silent = TestClock.Now;
         await shop.DeliverAsync(Shop.Events(7, 6));
-        Assert.InRange(silent.Elapsed.TotalSeconds, 0, 15);
+        Assert.InRange((TestClock.Now - silent).TotalSeconds, 0, 15);
         AssertOrder(shop.Done.Distinct());
     }
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task Messages_that_take_the_offsets_of_lost_ones_arrive()
+    internal async Task ReadsReusedOffsetsAsync()
     {
         await using var shop = await Shop.OpenAsync();
         var relay = shop.Cluster.StartRelay();
@@ -173,9 +167,7 @@ public abstract class HostedContract(bool isOrdered) : ConsumerContract(isOrdere
         Assert.Equal(4, shop.Begun.Count);
     }
 
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task The_service_is_not_ready_while_only_the_name_server_can_be_reached()
+    internal async Task IsUnreadyWithoutBrokerAsync()
     {
         await using var shop = await Shop.OpenAsync();
         var relay = shop.Cluster.StartRelay();
@@ -193,7 +185,6 @@ public abstract class HostedContract(bool isOrdered) : ConsumerContract(isOrdere
 public abstract class RetryContract(bool isOrdered) : HostedContract(isOrdered)
 {
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_retry_keeps_its_type_and_the_last_failure_makes_a_dead_letter()
     {
         await using var shop = await Shop.OpenAsync();
@@ -210,7 +201,6 @@ public abstract class RetryContract(bool isOrdered) : HostedContract(isOrdered)
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_slow_retry_delays_no_retry_of_another_queue()
     {
         await using var shop = await Shop.OpenAsync();

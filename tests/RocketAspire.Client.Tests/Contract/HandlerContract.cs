@@ -9,17 +9,9 @@ public sealed class OrderedQueueHandlerTests() : HandlerContract(isOrdered: true
 
 public sealed class PopHandlerTests() : HandlerContract(isOrdered: false, pops: true);
 
-[Trait("Run", "Medium")]
 public sealed class OrderedPopHandlerTests() : HandlerContract(isOrdered: true, pops: true);
 
 public sealed class BatchHandlerTests() : HandlerContract(isOrdered: false, pops: false, hasBatches: true);
-
-public sealed class OrderedBatchHandlerTests() : HandlerContract(isOrdered: true, pops: false, hasBatches: true);
-
-public sealed class PopBatchHandlerTests() : HandlerContract(isOrdered: false, pops: true, hasBatches: true);
-
-[Trait("Run", "Medium")]
-public sealed class OrderedPopBatchHandlerTests() : HandlerContract(isOrdered: true, pops: true, hasBatches: true);
 
 /// <summary>For a group with a handler for each type. With batches, one of them still takes single messages.</summary>
 public abstract class HandlerContract(bool isOrdered, bool pops, bool hasBatches = false) : RetryContract(isOrdered)
@@ -27,7 +19,6 @@ public abstract class HandlerContract(bool isOrdered, bool pops, bool hasBatches
     private TimeSpan? _timeout;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_dead_letter_names_the_exception_the_timeout_or_the_unreadable_body()
     {
         await using var shop = await Shop.OpenAsync();

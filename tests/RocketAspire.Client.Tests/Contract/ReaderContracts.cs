@@ -6,7 +6,6 @@ namespace RocketAspire.Client.Tests.Contract;
 
 public sealed class UnorderedReceiverTests() : ReceiverContract(isOrdered: false);
 
-[Trait("Run", "Medium")]
 public sealed class OrderedReceiverTests() : ReceiverContract(isOrdered: true);
 
 /// <summary>For a receiver with three loops.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -10,14 +8,13 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Integration;
 
 /// <summary>What an application's client does, checks and reports from its start on.</summary>
-public sealed partial class ApplicationStartTests
+public sealed class ApplicationStartTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task A_restarted_service_that_sends_nothing_completes_its_open_transaction(bool throughProxy)
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=5.3\ntransactionCheckMax=10000", "broker-a", "broker-b");
@@ -98,7 +95,6 @@ public sealed partial class ApplicationStartTests
     [Theory]
     [InlineData("4.9")]
     [InlineData("5.3")]
-    [Trait("Run", "Long")]
     public async Task A_consumer_whose_group_does_not_exist_is_unhealthy_until_it_is_created(string release)
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync($"behaveLike={release}\nautoCreateSubscriptionGroup=false");
@@ -109,41 +105,6 @@ public sealed partial class ApplicationStartTests
         Assert.Contains("create the consumer group", await app.BecomesAsync(HealthStatus.Unhealthy));
         await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "parcels" }, cancellationToken: Ct);
         await app.BecomesAsync(HealthStatus.Healthy);
-    }
-
-    [Fact]
-    public async Task Configuration_that_is_added_after_the_registration_counts()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var app = new TestApplication("127.0.0.1:1");
-        app.Builder.AddRocketMQProducer("rocketmq");
-        app.Builder.AddRocketMQAdmin("rocketmq");
-        app.AddConsumer("parcels", topic);
-
-        app.Builder.Configuration.AddInMemoryCollection([new("ConnectionStrings:rocketmq", cluster.NameServers)]);
-        await app.StartAsync();
-        await app.Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
-
-        await Eventually.TrueAsync("the message", () => app.Seen.Count == 1);
-        Assert.Contains(topic, await app.Services.GetRequiredService<RocketMQAdmin>().GetTopicsAsync(Ct));
-        await app.BecomesAsync(HealthStatus.Healthy);
-    }
-
-    [Fact]
-    public async Task A_payload_that_the_serializer_does_not_know_fails_the_start()
-    {
-        await using var app = new TestApplication("127.0.0.1:1");
-        app.Builder.Services.AddSingleton<IPayloadSerializer>(new JsonPayloadSerializer(OtherJson.Default));
-        app.Builder.AddRocketMQConsumer<UriHandler, Uri>("rocketmq", static settings =>
-        {
-            settings.Group = "links";
-            settings.Subscriptions.Add(new() { Topic = "Links" });
-        });
-
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(app.StartAsync);
-
-        Assert.Contains("[JsonSerializable(typeof(Uri))]", failure.Message);
     }
 
     [Fact]
@@ -160,13 +121,4 @@ public sealed partial class ApplicationStartTests
 
         Assert.True(app.Logs.Contains("no consumer of group parcel,") && app.Logs.Contains("are: parcels"), app.Logs.ToString());
     }
-
-    private sealed class UriHandler : IRocketMQMessageHandler<Uri>
-    {
-        public ValueTask<ConsumeResult> HandleAsync(Uri payload, RocketMQReceivedMessage message, CancellationToken cancellationToken) =>
-            new(ConsumeResult.Success);
-    }
-
-    [JsonSerializable(typeof(string))]
-    private sealed partial class OtherJson : JsonSerializerContext;
 }

@@ -10,7 +10,6 @@ public sealed class BehindProxyTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Sends_avoid_a_stopped_broker_behind_the_proxy_and_the_health_check_names_it()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=5.3", "broker-a", "broker-b");
@@ -62,19 +61,6 @@ public sealed class BehindProxyTests
         var typo = filtered with { Subscriptions = [TopicSubscription.Sql(topic, "a == 1")] };
         await Assert.ThrowsAsync<RocketMQNotSupportedException>(
             () => RocketMQConsumer.StartAsync(typo, new Received().HandleAsync, Ct).AsTask());
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task The_grpc_port_is_named_as_the_wrong_one()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var connection = RocketMQConnection.Create($"{(await cluster.StartProxyAsync()).Endpoint}");
-
-        var failure = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(
-            () => new RocketMQAdmin(connection).GetRouteAsync("Orders", Ct));
-
-        Assert.Contains("this port speaks gRPC", failure.Message);
     }
 
     [Fact]

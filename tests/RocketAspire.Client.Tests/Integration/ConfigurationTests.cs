@@ -79,7 +79,6 @@ public sealed class ConfigurationTests : IAsyncLifetime
     [InlineData("SendTimeoutMilliseconds=4711", "name is SendTimeout")]
     [InlineData("rocketmq:Subscriptions:0:Tags=hush", "name is Expression")]
     [InlineData("Subscriptions=hush", "Subscriptions:0:Topic")]
-    [InlineData("TransactionTopics=hush", "TransactionTopics:0")]
     [InlineData("rocketmqq:SecretKey=hush", "name is Aspire:RocketMQ:Client:rocketmq")]
     [InlineData("Credentials:SecretKey=hush", "name is AccessKey")]
     [InlineData("AllocateStrategy=hush", "only code")]

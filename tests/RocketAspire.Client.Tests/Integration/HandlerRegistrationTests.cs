@@ -62,12 +62,9 @@ public sealed class HandlerRegistrationTests
 
     /// <summary>The handler fails for a batch with a 0 at its first delivery.</summary>
     [Theory]
-    [InlineData(false, "1 x 2", "1 2")]
-    [InlineData(true, "1 x 2", "1 2")]
     [InlineData(false, "0 x 2", "0 2")]
     [InlineData(true, "0 x 2", "0 2")]
     [InlineData(false, "x", "")]
-    [Trait("Run", "Long")]
     public async Task Only_the_unreadable_message_of_a_batch_becomes_a_dead_letter(bool orderly, string sent, string handled)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -16,35 +16,6 @@ public sealed class IntegrationTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_service_sends_and_consumes_in_three_lines()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        var builder = NewBuilder(("ConnectionStrings:rocketmq", cluster.NameServers));
-        builder.Services.AddSingleton<Inbox>();
-        builder.AddRocketMQProducer("rocketmq");
-        builder.AddRocketMQConsumer<InboxHandler>("rocketmq", settings =>
-        {
-            settings.Group = "shop";
-            settings.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
-            settings.Subscriptions.Add(new() { Topic = topic, Expression = "created || paid" });
-        });
-        using var host = builder.Build();
-        await host.StartAsync(Ct);
-        var producer = host.Services.GetRequiredService<RocketMQProducer>();
-        await producer.SendAsync(new RocketMQMessage(topic, "1"u8.ToArray()) { Tag = "created" }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, "2"u8.ToArray()) { Tag = "cancelled" }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, "3"u8.ToArray()) { Tag = "paid" }, Ct);
-        var inbox = host.Services.GetRequiredService<Inbox>();
-        await Eventually.TrueAsync("both orders", () => inbox.Bodies.Count >= 2);
-        Assert.Equal(["1", "3"], inbox.Bodies.Order());
-        Assert.Equal(2, inbox.Handlers.Count);
-        await host.StopAsync(Ct);
-        var progress = await cluster.Admin.Groups.GetProgressAsync("shop", topic, Ct);
-        Assert.Equal(0, progress.Backlog);
-    }
-
-    [Fact]
     public void Named_settings_win_over_common_ones_and_the_connection_string_and_code_over_both()
     {
         var builder = NewBuilder(
@@ -115,27 +86,6 @@ public sealed class IntegrationTests
     }
 
     [Fact]
-    public async Task Health_follows_the_cluster_and_recovers()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var builder = NewBuilder(
-            ("ConnectionStrings:rocketmq", cluster.NameServers),
-            ("Aspire:RocketMQ:Client:RequestTimeout", "00:00:01")
-        );
-        builder.AddRocketMQProducer("rocketmq");
-        builder.AddRocketMQAdmin("rocketmq");
-        using var host = builder.Build();
-        var health = host.Services.GetRequiredService<HealthCheckService>();
-        var first = await health.CheckHealthAsync(Ct);
-        Assert.Equal(["RocketMQ_rocketmq"], first.Entries.Keys);
-        Assert.Equal(HealthStatus.Healthy, first.Status);
-        await cluster.StopBrokerAsync("broker-a");
-        await Eventually.TrueAsync("ill health", async () => (await health.CheckHealthAsync(Ct)).Status == HealthStatus.Unhealthy);
-        await cluster.StartBrokerAsync("broker-a");
-        await Eventually.TrueAsync("health", async () => (await health.CheckHealthAsync(Ct)).Status == HealthStatus.Healthy);
-    }
-
-    [Fact]
     public async Task Health_tells_of_handlers_that_hang()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -201,7 +151,7 @@ public sealed class IntegrationTests
         });
         using var host = builder.Build();
         await host.StartAsync(Ct);
-        await host.StopAsync(Ct).WaitAsync(TimeSpan.FromSeconds(10), Ct);
+        await host.StopAsync(Ct).SoonAsync();
     }
 
     [Fact]

@@ -30,7 +30,6 @@ public sealed class MiddlewareTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task Middleware_can_drop_messages_of_a_batch_but_not_hide_an_unreadable_one_and_its_exception_is_retried()
     {
         await using var shop = await Shop.OpenAsync();

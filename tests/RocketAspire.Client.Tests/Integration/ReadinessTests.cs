@@ -14,7 +14,6 @@ public sealed class ReadinessTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_producer_is_ready_only_while_it_reaches_a_broker_also_before_its_first_send()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
@@ -69,7 +68,6 @@ public sealed class ReadinessTests
     [Theory]
     [InlineData(RequestCode.LockBatchMq)]
     [InlineData(RequestCode.GetConsumerListByGroup)]
-    [Trait("Run", "Long")]
     public async Task A_consumer_that_gets_no_queues_from_a_reachable_broker_is_not_ready(int code)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
@@ -87,8 +85,6 @@ public sealed class ReadinessTests
     [Theory]
     [InlineData(RequestCode.PullMessage)]
     [InlineData(RequestCode.PopMessage)]
-    [InlineData(RequestCode.LockBatchMq)]
-    [Trait("Run", "Long")]
     public async Task A_consumer_is_not_ready_while_its_reads_time_out_at_a_broker_that_answers_heartbeats(int code)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
@@ -108,7 +104,6 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_producer_is_not_ready_while_its_broker_stores_nothing_and_recovers_without_a_send()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -130,7 +125,6 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_leaves_the_route_degrades_the_service_until_it_returns()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");

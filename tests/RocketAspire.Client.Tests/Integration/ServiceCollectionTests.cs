@@ -87,7 +87,7 @@ public sealed class ServiceCollectionTests
             },
             Ct);
         await producer.SendAsync(RocketMQMessage.Of(topic, "lamp"), Ct);
-        Assert.Equal("lamp", await received.Task.WaitAsync(Eventually.Limit, Ct));
+        Assert.Equal("lamp", await received.Task.SoonAsync());
 
         var unknown = new RocketMQClientSettings();
         unknown.ReadFrom(Configuration(cluster), "rabbitmq");

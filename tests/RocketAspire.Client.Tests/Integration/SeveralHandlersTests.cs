@@ -8,7 +8,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Integration;
 
 /// <summary>How the handlers of an application become members of their groups.</summary>
-[Trait("Run", "Medium")]
 public sealed class SeveralHandlersTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -73,7 +72,6 @@ public sealed class SeveralHandlersTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task A_group_that_is_declared_without_tags_skips_other_types_but_no_message_from_before_the_binding(bool pops)
     {
         await using var shop = await Shop.OpenAsync();

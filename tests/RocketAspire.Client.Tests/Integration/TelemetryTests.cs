@@ -184,7 +184,7 @@ public sealed class TelemetryTests
             )
         )
         {
-            await done.Task.WaitAsync(TimeSpan.FromSeconds(20), Ct);
+            await done.Task.SoonAsync();
         }
 
         List<string[]> lines = [];

@@ -17,6 +17,8 @@ internal sealed class TestApplication : IAsyncDisposable
     {
         Builder.Configuration.AddInMemoryCollection([new("ConnectionStrings:rocketmq", address)]);
         Builder.Services.AddSingleton<ILoggerFactory>(Logs).AddSingleton(Seen);
+        // The host counts this in real time.
+        Builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = Eventually.LongestHold);
     }
 
     public HostApplicationBuilder Builder { get; } = Host.CreateEmptyApplicationBuilder(null);

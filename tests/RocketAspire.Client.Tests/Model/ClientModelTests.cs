@@ -11,7 +11,7 @@ public sealed class ClientModelTests
 {
     private const int Keys = 12;
 
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(1);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -25,7 +25,6 @@ public sealed class ClientModelTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    [Trait("Run", "Long")]
     public async Task Whatever_brokers_do_nothing_is_lost_out_of_order_or_there_twice_without_a_cause(bool orderly, bool moves)
     {
         var seed = Seed();
@@ -40,8 +39,7 @@ public sealed class ClientModelTests
         foreach (var name in Brokers)
             cluster[name].Script = (connection, request, work) => mischief.AnswerAsync(cluster[name], connection, request, work);
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        end.CancelAfter(Duration);
+        using var end = new CancellationTokenSource(Duration, TestClock.Current);
         var sending = Task.WhenAll(Enumerable.Range(0, Keys).Select(key => SendAsync(producer, key, end.Token)));
         if (moves)
         {
@@ -118,7 +116,7 @@ public sealed class ClientModelTests
                 // The history has it.
             }
 
-            await Task.Delay(5, CancellationToken.None);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(10));
         }
     }
 

@@ -3,6 +3,7 @@ using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Model;
 
@@ -55,7 +56,7 @@ internal sealed class Mischief(int seed, TimeSpan timeout, bool corrects)
             case 0:
                 Count("answers late");
                 var late = await work();
-                await Task.Delay(timeout * 1.3);
+                await TestClock.DelayAsync(timeout * 1.3);
                 return late;
             case 1:
                 Count("answers twice");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Model;
 
@@ -27,7 +28,7 @@ internal static class ModelSteps
         TMember? second = null;
         while (!end.IsCancellationRequested)
         {
-            await Task.Delay(40, CancellationToken.None);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(40));
             var name = Brokers[mischief.Draw(Brokers.Length)];
             switch (mischief.Draw(6))
             {

@@ -28,7 +28,6 @@ public sealed class PopModelTests
     [InlineData(MemberKind.Handlers)]
     [InlineData(MemberKind.InOrder)]
     [InlineData(MemberKind.Receiver)]
-    [Trait("Run", "Long")]
     public async Task Whatever_brokers_do_each_message_is_finished_in_its_order_and_acknowledged_only_then(MemberKind kind)
     {
         var mischief = new Mischief(_seed, CallTimeout, corrects: false);
@@ -39,8 +38,7 @@ public sealed class PopModelTests
         await using var first = await JoinAsync();
         await using var second = await JoinAsync();
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        end.CancelAfter(Duration);
+        using var end = new CancellationTokenSource(Duration, TestClock.Current);
         await Task.WhenAll(StoreAsync(cluster, end.Token), MoveAsync(cluster, mischief, JoinAsync, null, end.Token));
         Volatile.Write(ref isCalm, true);
         await Eventually.TrueAsync("all messages to be finished", () => !history.Unfinished().Any(), TimeSpan.FromSeconds(60))
@@ -58,7 +56,7 @@ public sealed class PopModelTests
         {
             history.Begin(messages);
             // A slow handler needs a renewal.
-            if (!Volatile.Read(ref isCalm) && mischief.Draw(60) == 0) await Task.Delay(InvisibleTime * 0.8, token);
+            if (!Volatile.Read(ref isCalm) && mischief.Draw(60) == 0) await Task.Delay(InvisibleTime * 0.8, TestClock.Current, token);
             var succeeds = mischief.Draw(20) > 0 && !messages.Any(static one => one.Body.Span.StartsWith("poison"u8));
             foreach (var message in messages) history.End(message, succeeds);
             return succeeds;
@@ -79,7 +77,7 @@ public sealed class PopModelTests
         var (enough, stopAt) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 1 + mischief.Draw(40));
 
         await using (await StartAsync(options with { StopGrace = TimeSpan.FromMilliseconds(20) }, HandleAsync))
-            await enough.Task.WaitAsync(Eventually.Limit, Ct);
+            await enough.Task.SoonAsync();
 
         AssertNone([.. history.Problems, .. history.WithoutCause(), .. history.HeldFor(TimeSpan.FromMinutes(1))]);
         Assert.Contains(Brokers, name => cluster[name].Count(RequestCode.PopMessage) > 0);
@@ -90,7 +88,8 @@ public sealed class PopModelTests
             var isLate = history.Calls >= stopAt;
             if (isLate) enough.TrySetResult();
             // Around the stop, some handlers end only when it cancels them.
-            await Task.Delay(isLate && mischief.Draw(3) == 0 ? Timeout.Infinite : mischief.Draw(3), token);
+            var work = isLate && mischief.Draw(3) == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(mischief.Draw(3));
+            await Task.Delay(work, TestClock.Current, token);
             var succeeds = mischief.Draw(5) > 0;
             foreach (var message in messages) history.End(message, succeeds);
             return succeeds;
@@ -158,7 +157,7 @@ public sealed class PopModelTests
                 cluster[name].Content.Store(1, $"plain-{name}-1-{round}");
             }
 
-            await Task.Delay(40, CancellationToken.None);
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(40));
         }
     }
 
@@ -194,7 +193,7 @@ public sealed class PopModelTests
                 {
                     foreach (var message in await _receiver.ReceiveAsync(2, TimeSpan.FromMilliseconds(200), _stop.Token))
                     {
-                        if (message.InvisibleUntil < DateTimeOffset.UtcNow + (InvisibleTime / 2))
+                        if (message.InvisibleUntil < TestClock.Now + (InvisibleTime / 2))
                             await _receiver.RenewAsync(message, null, _stop.Token);
                         if (await handle([message], _stop.Token)) await _receiver.CompleteAsync(message, _stop.Token);
                         else await _receiver.RetryAfterAsync(message, TimeSpan.FromMilliseconds(20), _stop.Token);
@@ -203,7 +202,7 @@ public sealed class PopModelTests
                 catch (Exception e) when (e is RocketMQException || (e is OperationCanceledException && _stop.IsCancellationRequested))
                 {
                     // The messages come again after their invisible time. A refusal ends a call at once.
-                    await Task.Delay(10, CancellationToken.None);
+                    await TestClock.DelayAsync(TimeSpan.FromMilliseconds(10));
                 }
             }
         }

@@ -101,7 +101,7 @@ public sealed class IgnoredOptionTests
     private static RocketMQMessage With(string option) => option switch
     {
         "DeliverAfter" => Message with { DeliverAfter = TimeSpan.FromHours(1) },
-        "DeliverAt" => Message with { DeliverAt = DateTimeOffset.UtcNow.AddHours(1) },
+        "DeliverAt" => Message with { DeliverAt = TestClock.Now.AddHours(1) },
         _ => Message with { Priority = 1 },
     };
 }

@@ -44,7 +44,6 @@ public sealed class RefusedQuestionTests
     [Theory]
     [InlineData(false, "new")]
     [InlineData(true, "earlier new")]
-    [Trait("Run", "Long")]
     public async Task A_broker_that_fails_at_the_start_still_decides_whether_the_group_is_new(bool hasProgress, string expected)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a", "broker-b");
@@ -84,7 +83,7 @@ public sealed class RefusedQuestionTests
         var received = new Received();
         var options = cluster.Consumer() with { ConsumeFromWhere = from, Concurrency = 1 };
         await using var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
-        await consumer.WaitUntilAssignedAsync(Ct).WaitAsync(Eventually.Limit, Ct);
+        await consumer.WaitUntilAssignedAsync(Ct).SoonAsync();
 
         cluster["broker-a"].Content.Store(0, "new");
 

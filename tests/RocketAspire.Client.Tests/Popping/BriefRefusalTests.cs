@@ -24,7 +24,6 @@ public sealed class BriefRefusalTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_retry_with_a_long_delay_goes_to_the_broker_when_that_accepts_it_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

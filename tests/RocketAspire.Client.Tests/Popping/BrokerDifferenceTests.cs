@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RocketAspire.Client.Popping;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Headers;
@@ -39,7 +38,6 @@ public sealed class BrokerDifferenceTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_broker_of_4_7_retries_as_often_as_the_group_allows()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9");
@@ -63,21 +61,20 @@ public sealed class BrokerDifferenceTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_retry_waits_in_the_consumer_when_no_delay_level_is_long_enough()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9");
         var (topic, calls, delay) = (await cluster.TopicAsync(1), new ConcurrentQueue<long>(), TimeSpan.FromSeconds(5.5));
         var consumer = await cluster.JoinAsync(cluster.Consumer(topic) with { MaxReconsumeTimes = 1 }, (_, _) =>
         {
-            calls.Enqueue(Stopwatch.GetTimestamp());
+            calls.Enqueue(TestClock.Current.GetTimestamp());
             return new(ConsumeResult.RetryAfter(delay));
         });
 
         await cluster.SendAsync(topic, "a");
 
         await cluster.ReadAsync($"%DLQ%{consumer.Group}", 1);
-        Assert.InRange(Assert.Single(calls.Zip(calls.Skip(1), Stopwatch.GetElapsedTime)), delay, TimeSpan.MaxValue);
+        Assert.InRange(Assert.Single(calls.Zip(calls.Skip(1), TestClock.Current.GetElapsedTime)), delay, TimeSpan.MaxValue);
     }
 
     [Fact]

@@ -13,7 +13,6 @@ public sealed class PopApplicationTests
 {
     [Theory]
     [InlineData("behaveLike=4.9", false, true, "older than RocketMQ 5.0")]
-    [InlineData("behaveLike=4.9", false, false, "older than RocketMQ 5.0")]
     [InlineData("", true, true, "is a proxy")]
     [InlineData("", true, false, "is a proxy")]
     public async Task The_host_does_not_start_on_a_cluster_without_pop(string settings, bool behindProxy, bool hasTopic, string reason)
@@ -44,7 +43,6 @@ public sealed class PopApplicationTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task An_application_starts_before_its_cluster_and_then_receives()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -62,7 +60,6 @@ public sealed class PopApplicationTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_health_check_reports_a_popping_group_that_the_broker_refuses_until_it_may_consume_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -29,7 +29,6 @@ public sealed class PopConsumerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Run", "Long")]
     public async Task A_stop_finishes_running_handlers_and_leaves_the_rest_to_the_group_at_once(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -69,7 +68,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Paused_topics_and_queues_wait_with_their_retries_while_the_others_go_on()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -99,7 +97,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_message_of_a_hung_handler_comes_again_and_the_others_pass_it()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -119,7 +116,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_failing_ordered_queue_holds_back_only_itself_until_its_message_is_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -160,7 +156,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Subscriptions_change_while_the_consumer_runs_and_a_topic_may_come_later()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -182,7 +177,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_reset_of_the_offsets_delivers_the_messages_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -191,7 +185,7 @@ public sealed class PopConsumerTests
         await cluster.SendAsync(topic, Numbers(3));
         await Eventually.TrueAsync("the progress", async () => await cluster.ProgressAsync(consumer.Group, new(topic, "broker-a", 0)) == 3);
 
-        await cluster.Admin.Groups.ResetOffsetsAsync(topic, consumer.Group, DateTimeOffset.UtcNow.AddHours(-1), cancellationToken: Ct);
+        await cluster.Admin.Groups.ResetOffsetsAsync(topic, consumer.Group, TestClock.Now.AddHours(-1), cancellationToken: Ct);
 
         await Eventually.TrueAsync("each message again", () =>
             received.Texts.CountBy(static text => text).All(static one => one.Value > 1));
@@ -199,7 +193,6 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_retry_whose_member_stops_comes_again_for_the_next_member()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -245,7 +238,7 @@ public sealed class PopConsumerTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        var wrong = new ShiftedTimeProvider(TimeProvider.System) { Offset = TimeSpan.FromSeconds(seconds) };
+        var wrong = new ShiftedTimeProvider(TestClock.Current) { Offset = TimeSpan.FromSeconds(seconds) };
         await cluster.JoinAsync(cluster.Popping(topic) with { Time = wrong }, received.HandleAsync);
 
         foreach (var count in (int[])[1, 2, 3])

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -12,7 +11,6 @@ public sealed class PopSafetyTests
 {
     /// <summary>A checkpoint of this topic ends the redelivery at Apache's broker, for all groups.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public async Task The_retry_topic_is_popped_in_order_and_a_retry_in_it_holds_back_no_other_message()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -58,7 +56,6 @@ public sealed class PopSafetyTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_retry_whose_answer_crosses_a_stop_reaches_the_next_member_with_its_count()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -77,14 +74,14 @@ public sealed class PopSafetyTests
         });
         var stopping = await cluster.JoinAsync(options with { NameServers = relay });
         var call = stopping.OneAsync();
-        await waiting.Task.WaitAsync(Eventually.Limit, Ct);
+        await waiting.Task.SoonAsync();
         await cluster.SendAsync(retry, "a");
-        await popped.Task.WaitAsync(Eventually.Limit, Ct);
+        await popped.Task.SoonAsync();
 
         var stop = stopping.DisposeAsync().AsTask();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => call);
         // A stop that doesn't wait for the answer closes its connection within this time.
-        await Task.WhenAny(stop, Task.Delay(TimeSpan.FromSeconds(1), Ct));
+        await Task.WhenAny(stop, TestClock.DelayAsync(TimeSpan.FromSeconds(1)));
         released.SetResult();
         await stop;
 
@@ -145,9 +142,9 @@ public sealed class PopSafetyTests
         var relay = await cluster.RelayAsync(async (request, forward) =>
         {
             var isChange = request.Code == RequestCode.ChangeMessageInvisibletime;
-            if (isChange) ages.Add(Stopwatch.GetElapsedTime(receiptAt));
+            if (isChange) ages.Add(TestClock.Current.GetElapsedTime(receiptAt));
             var answer = await forward();
-            if (isChange || (request.Code == RequestCode.PopMessage && !answer.Body.IsEmpty)) receiptAt = Stopwatch.GetTimestamp();
+            if (isChange || (request.Code == RequestCode.PopMessage && !answer.Body.IsEmpty)) receiptAt = TestClock.Current.GetTimestamp();
             return answer;
         });
         var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { NameServers = relay });
@@ -193,8 +190,8 @@ public sealed class PopSafetyTests
         {
             var answer = await forward();
             if (request.Code != RequestCode.PopMessage || answer.Body.IsEmpty) return answer;
-            poppedAt = DateTimeOffset.UtcNow;
-            await Task.Delay(300);
+            poppedAt = TestClock.Now;
+            await TestClock.DelayAsync(TimeSpan.FromMilliseconds(300));
             return answer;
         });
         var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { NameServers = relay });
@@ -222,7 +219,6 @@ public sealed class PopSafetyTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Short_pauses_keep_the_order()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -230,10 +226,9 @@ public sealed class PopSafetyTests
         await cluster.SendAsync(topic, Numbers(100));
         var consumer = await cluster.JoinAsync(cluster.Popping(topic) with { Orderly = true, StartPaused = true }, received.HandleAsync);
 
-        var since = TimeProvider.System.GetTimestamp();
         void Toggle()
         {
-            while (TimeProvider.System.GetElapsedTime(since) < TimeSpan.FromSeconds(0.5))
+            for (var i = 0; i < 100_000 && received.Count < 100; i++)
             {
                 consumer.Pause();
                 consumer.Resume();
@@ -264,7 +259,7 @@ public sealed class PopSafetyTests
         });
         var receiver = await cluster.JoinAsync(options with { NameServers = relay });
         var call = receiver.ReceiveAsync(maxMessages, Eventually.Limit, cancel.Token).AsTask();
-        await popped.Task.WaitAsync(Eventually.Limit, Ct);
+        await popped.Task.SoonAsync();
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
         ended.SetResult();

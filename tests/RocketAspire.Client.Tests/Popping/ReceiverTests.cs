@@ -61,19 +61,18 @@ public sealed class ReceiverTests
 
         await Eventually.TrueAsync("all messages", () => texts.Count >= 200);
         await receiver.DisposeAsync();
-        await readers.WaitAsync(Eventually.Limit, Ct);
+        await readers.SoonAsync();
         Assert.Equal(Numbers(200), texts.Order());
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_message_that_reaches_a_cancelled_call_goes_to_another_member()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(1);
         var options = cluster.Receiving(topic);
         var (first, second) = (await cluster.JoinAsync(options), await cluster.JoinAsync(options));
-        using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
+        using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(200), TestClock.Current);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first.ReceiveAsync(1, Timeout.InfiniteTimeSpan, cancel.Token)
             .AsTask());
 
@@ -105,7 +104,6 @@ public sealed class ReceiverTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_message_that_is_never_settled_ends_as_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -159,7 +157,6 @@ public sealed class ReceiverTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Lite_subscriptions_outlast_a_restart_of_the_broker_and_pass_to_the_member_that_takes_them_over()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -14,7 +14,6 @@ public sealed class SharedGroupTests
     [Theory]
     [InlineData("Refunds", "paid")]
     [InlineData("Orders", "cancelled")]
-    [Trait("Run", "Long")]
     public async Task A_receiver_leaves_a_retry_of_another_topic_or_tag_to_the_member_that_subscribes_to_it(string topic, string tag)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

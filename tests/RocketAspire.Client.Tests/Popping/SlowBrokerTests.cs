@@ -7,7 +7,6 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>Pop at a broker that answers slowly, as Apache's synchronous master does without its slave.</summary>
-[Trait("Run", "Medium")]
 public sealed class SlowBrokerTests
 {
     [Fact]

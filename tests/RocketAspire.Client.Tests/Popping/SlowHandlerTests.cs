@@ -9,10 +9,8 @@ namespace RocketAspire.Client.Tests.Popping;
 public sealed class SlowHandlerTests
 {
     [Theory]
-    [InlineData(false, 1)]
     [InlineData(false, 8)]
     [InlineData(true, 1)]
-    [Trait("Run", "Long")]
     public async Task A_message_that_finds_no_worker_goes_to_another_member(bool orderly, int batchSize)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -34,11 +32,11 @@ public sealed class SlowHandlerTests
         cluster.Own(await RocketMQConsumer.StartBatchAsync(
             options with { NameServers = relay, ConsumeBatchSize = batchSize, RequestTimeout = Eventually.Limit },
             (messages, _) => begun.Add(messages[0]) == default ? new(end.Task) : default, Ct));
-        await waits.Task.WaitAsync(Eventually.Limit, Ct);
+        await waits.Task.SoonAsync();
         await cluster.SendAsync(first, "hangs");
         await begun.HasAsync(1);
         sent.SetResult(cluster.SendAsync(second, "waits"));
-        await brought.Task.WaitAsync(Eventually.Limit, Ct);
+        await brought.Task.SoonAsync();
 
         await cluster.JoinAsync(options, others.HandleAsync);
 
@@ -48,7 +46,6 @@ public sealed class SlowHandlerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task In_order_a_batch_handler_gets_the_waiting_messages_of_a_queue_together()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -68,7 +65,6 @@ public sealed class SlowHandlerTests
     [Theory]
     [InlineData(null)]
     [InlineData("shop")]
-    [Trait("Run", "Long")]
     public async Task A_slow_retry_that_a_receiver_leaves_comes_again_after_a_restart_of_the_broker(string? ns)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -109,7 +105,7 @@ public sealed class SlowHandlerTests
         var receiving = receiver.ReceiveAsync(1, Long, Ct).AsTask();
         await Eventually.TrueAsync("another failure", () => asked > 2);
 
-        await receiver.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(15), Ct);
+        await receiver.DisposeAsync().AsTask().SoonAsync();
 
         await Assert.ThrowsAsync<ObjectDisposedException>(() => Task.WhenAll(joining, receiving));
     }

@@ -5,6 +5,7 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Client.Tests.Scripted;
@@ -99,7 +100,7 @@ internal sealed class BrokerContent(int queues)
         }
 
         RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var header, out _);
-        var limit = Task.Delay(TimeSpan.FromMilliseconds(header!.SuspendTimeoutMillis), cancellationToken);
+        var limit = Task.Delay(TimeSpan.FromMilliseconds(header!.SuspendTimeoutMillis), TestClock.Current, cancellationToken);
         while (true)
         {
             Task changed;
@@ -117,7 +118,8 @@ internal sealed class BrokerContent(int queues)
     /// <summary>A waiting pop looks again and again, because messages also become visible with time.</summary>
     private async Task<RemotingCommand> PopAsync(RemotingCommand request, CancellationToken cancellationToken)
     {
-        for (var until = ScriptedPops.Now + request.ExtFields.GetInt64("pollTime", 0); ; await Task.Delay(20, cancellationToken))
+        var until = ScriptedPops.Now + request.ExtFields.GetInt64("pollTime", 0);
+        for (; ; await Task.Delay(TimeSpan.FromMilliseconds(20), TestClock.Current, cancellationToken))
         {
             lock (_gate)
             {

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Scripted;
 
@@ -45,7 +46,7 @@ internal sealed class ScriptedCluster : IAsyncDisposable
         RemotingServer.StartAsync(
             [endpoint],
             new RequestDispatcher(processors, NullLogger.Instance),
-            new() { StopGrace = TimeSpan.Zero },
+            new() { StopGrace = TimeSpan.Zero, Time = TestClock.Current },
             NullLoggerFactory.Instance,
             CancellationToken.None);
 

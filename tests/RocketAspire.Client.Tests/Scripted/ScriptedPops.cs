@@ -1,6 +1,7 @@
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Scripted;
 
@@ -28,7 +29,7 @@ internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queue
     private long _lastPopTime;
     private int _turn;
 
-    public static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    public static long Now => TestClock.Now.ToUnixTimeMilliseconds();
 
     public List<HandedOut> All => [.. _out.Values];
 

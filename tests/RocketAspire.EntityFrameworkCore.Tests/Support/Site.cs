@@ -15,6 +15,7 @@ namespace RocketAspire.EntityFrameworkCore.Tests.Support;
 internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsBuilder> useDatabase) : IAsyncDisposable
 {
     private readonly List<IHost> _hosts = [];
+    private ShopDb? _keeper;
 
     public RocketMQTestServer RocketMQ => rocketmq;
 
@@ -23,6 +24,10 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
     public CollectedLogs Logs { get; } = new();
 
     public LostCommits Commits { get; } = new();
+
+    /// <summary>The server's waits count real time, in which a busy test's clock moves little.</summary>
+    public static Task<RocketMQTestServer> StartServerAsync(RocketMQTestServerOptions? options = null) => RocketMQTestServer.StartAsync(
+        (options ?? new()) with { WaitTimeout = Eventually.LongestHold }, TestContext.Current.CancellationToken);
 
     /// <summary>A context from outside of the service.</summary>
     public ShopDb Open() => new(OptionsOf<ShopDb>());
@@ -35,11 +40,22 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
         return options.Options;
     }
 
+    public async Task CreateTablesAsync()
+    {
+        await using var db = Open();
+        await db.Database.EnsureCreatedAsync();
+        if (!db.Database.IsSqlite()) return;
+        // Each time that the last connection closes, SQLite copies its write-ahead log into the file and deletes it.
+        _keeper = Open();
+        await _keeper.Database.OpenConnectionAsync();
+        await _keeper.Orders.AnyAsync();
+    }
+
     /// <summary>Starts an instance with an outbox that polls quickly.</summary>
     public Task<IHost> StartAsync(Action<HostApplicationBuilder>? more = null, Action<RocketMQOutboxSettings>? outbox = null) =>
         StartBareAsync(builder =>
         {
-            builder.AddRocketMQOutbox<ShopDb>("rocketmq", (static one => one.PollInterval = TimeSpan.FromMilliseconds(20)) + outbox);
+            builder.AddRocketMQOutbox<ShopDb>("rocketmq", (static one => one.PollInterval = TimeSpan.FromMilliseconds(100)) + outbox);
             more?.Invoke(builder);
         });
 
@@ -48,7 +64,10 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateScopes = true, ValidateOnBuild = true }));
         builder.Configuration["ConnectionStrings:rocketmq"] = rocketmq.ConnectionString;
+        builder.Configuration["Aspire:RocketMQ:Client:PersistInterval"] = "00:00:00.1";
         builder.Services.AddSingleton<ILoggerFactory>(Logs);
+        // The host counts this in real time.
+        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = Eventually.LongestHold);
         AddContext<ShopDb>(builder);
         configure(builder);
         var host = builder.Build();
@@ -104,6 +123,8 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
     {
         await StopAsync();
         await rocketmq.DisposeAsync();
+        if (_keeper is not null) await _keeper.DisposeAsync();
+        foreach (var warning in Logs.Warnings.TakeLast(10)) TestContext.Current.TestOutputHelper?.WriteLine(warning);
     }
 }
 

@@ -1,5 +1,4 @@
 using Microsoft.EntityFrameworkCore;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests.Support;
@@ -15,11 +14,10 @@ public abstract class SqliteSite : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        var server = await Site.StartServerAsync();
         Site = new(server, options => options.UseSqlite($"Data Source={Folder["shop.db"]};Pooling=False"));
         await server.CreateTopicAsync("Orders", cancellationToken: Ct);
-        await using var db = Site.Open();
-        await db.Database.EnsureCreatedAsync(Ct);
+        await Site.CreateTablesAsync();
     }
 
     public async ValueTask DisposeAsync()

@@ -38,6 +38,6 @@ public sealed class ContainerDoctorTests
         var start = new ProcessStartInfo("sh", ["-c", ContainerDoctor.ReachScript, "sh", reached, missed]);
         var (_, output, _) = await RunningProgram.RunAsync(start, TimeSpan.FromMinutes(1), ct);
         Assert.Equal(missed, output.Trim());
-        await serving.WaitAsync(TimeSpan.FromSeconds(10), ct);
+        await serving.WaitAsync(Eventually.Limit, ct);
     }
 }

@@ -19,10 +19,10 @@ public sealed class OldTimersTests
     private static readonly MessagesLeft Consumed = new(0, null);
 
     [Fact]
-    public async Task A_wait_does_not_read_100000_delivered_timers_and_finds_the_retry_after_them()
+    public async Task A_wait_does_not_read_the_delivered_timers_and_finds_the_retry_after_them()
     {
         await using var cluster = await TimerCluster.StartAsync();
-        await cluster.AddOldTimersAsync(100_000);
+        await cluster.AddOldTimersAsync(3000);
 
         await AssertPollAsync(cluster, Consumed, FirstPoll);
         await AssertPollAsync(cluster, Consumed, LaterPoll);

@@ -5,7 +5,6 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire deploy</c> asks of Docker, and when it stops. <c>DeployRunTests</c> runs it with containers.</summary>
-[Trait("Run", "Medium")]
 public sealed class ComposeDeployTests : ComposeDeployCase
 {
     private const string Setup = "run --rm --no-deps --name rocketmq-deployment-setup -e SETUP_KEEPS_RIGHTS=yes -T setup";

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>A runner deploys from a new checkout each time, and deletes it afterwards.</summary>
-[Trait("Run", "Medium")]
 public sealed class DeployCheckoutTests : ComposeDeployCase
 {
     private string ComposeFile => File.ReadAllText(Path.Combine(Deployment.ClusterFolder, "docker-compose.yml"));

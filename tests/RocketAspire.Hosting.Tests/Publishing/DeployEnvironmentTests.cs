@@ -4,7 +4,6 @@ using RocketAspire.Clusters.Publishing.Records;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>Staging and production of one AppHost share neither a record, nor a secret, nor their services.</summary>
-[Trait("Run", "Medium")]
 public sealed class DeployEnvironmentTests : ComposeDeployCase
 {
     private const string Staging = "--environment=Staging";
@@ -19,7 +18,6 @@ public sealed class DeployEnvironmentTests : ComposeDeployCase
     [Theory]
     [InlineData("deploy", false)]
     [InlineData("deploy", true)]
-    [InlineData("publish", false)]
     [InlineData("publish", true)]
     [InlineData("prepare-env", true)]
     public async Task Staging_gets_its_own_folder_and_changes_nothing_of_production(string step, bool isReleased)

@@ -6,7 +6,6 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>The place of a cluster's steps on each of Aspire's routes.</summary>
-[Trait("Run", "Medium")]
 public sealed class DeployOrderTests : ComposeDeployCase
 {
     private const string Keeping = "run --rm --no-deps --name rocketmq-deployment-setup -e SETUP_KEEPS_RIGHTS=yes -T setup";

@@ -8,7 +8,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>A cluster that can't start ends its deployment, and the next one can repair it.</summary>
-[Trait("Run", "Medium")]
 public sealed class DeployRepairTests : ComposeDeployCase
 {
     private const string Elected = "--topology=dledger";

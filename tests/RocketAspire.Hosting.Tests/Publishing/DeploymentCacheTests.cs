@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>Aspire remembers the parameters of a deployment. Those values must override neither the user nor the cluster.</summary>
-[Trait("Run", "Medium")]
 public sealed class DeploymentCacheTests : IDisposable
 {
     // Each deployment runs this step, which fills the cache.

@@ -5,7 +5,6 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire deploy</c> asks of kubectl, and when it stops.</summary>
-[Trait("Run", "Medium")]
 public sealed class KubernetesDeployTests : IDisposable
 {
     private const string Set = "{kind: StatefulSet, metadata: {name: overlay-broker-a}, spec: {replicas: 0, template: "

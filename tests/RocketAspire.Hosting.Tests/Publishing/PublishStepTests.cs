@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire publish</c> and <c>aspire deploy</c> make of an application with clusters.</summary>
-[Trait("Run", "Medium")]
 public sealed class PublishStepTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

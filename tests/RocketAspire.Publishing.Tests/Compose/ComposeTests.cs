@@ -149,40 +149,6 @@ public sealed partial class ComposeTests : IDisposable
         Assert.Contains($"image: docker.io/{RocketMQImages.Image}:{RocketMQImages.ImageTag}", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    [Trait("Run", "Medium")]
-    public async Task Compose_itself_takes_the_file()
-    {
-        Publish();
-        var program = await ComposeAsync();
-        Assert.SkipWhen(
-            program is null,
-            "neither docker compose nor a podman-compose with 'config' is installed: the file is only read by its rules"
-        );
-        var (code, output) = await Programs.RunAsync(
-            _folder["out"],
-            null,
-            program[0],
-            [.. program.Skip(1), "-f", "docker-compose.yml", "config"]
-        );
-        Assert.True(code == 0, output);
-        Assert.Contains("broker-b-s", output, StringComparison.Ordinal);
-    }
-
-    private static async Task<string[]?> ComposeAsync()
-    {
-        // Without its plugin, docker answers --help with its own.
-        if (Programs.Has("docker") && (await Programs.RunAsync("/", null, "docker", "compose", "version")).Code == 0)
-            return ["docker", "compose"];
-        if (Programs.Has("docker-compose")) return ["docker-compose"];
-        // Up to 1.0 it has no such command.
-        return
-            Programs.Has("podman-compose")
-            && ConfigCommand().IsMatch((await Programs.RunAsync("/", null, "podman-compose", "--help")).Output)
-            ? ["podman-compose"]
-            : null;
-    }
-
     private ComposeFile Publish(params string[] args)
     {
         Published.To(_folder["out"], ["--publish", "compose", .. args]);
@@ -191,7 +157,4 @@ public sealed partial class ComposeTests : IDisposable
 
     [GeneratedRegex("^ *- [0-9:]+$", RegexOptions.Multiline)]
     private static partial Regex BareDigits();
-
-    [GeneratedRegex("\\bconfig\\b")]
-    private static partial Regex ConfigCommand();
 }

@@ -2,7 +2,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Guard;
 
-[Trait("Run", "Medium")]
 public sealed class EmptyMasterTests : IDisposable
 {
     private const string Waiting = "waiting: broker-a has a new store";
@@ -64,19 +63,6 @@ public sealed class EmptyMasterTests : IDisposable
     }
 
     [Theory]
-    [InlineData(GuardedContainer.FirstLogFile)]
-    [InlineData("second disk/00000000001073741824")]
-    [InlineData("store/checkpoint")]
-    public async Task A_store_that_has_run_never_waits(string file)
-    {
-        _master.Write(file);
-
-        _master.Start(Slaves, $"storePathCommitLog={_master["store/commitlog"]},{_master["second disk"]}");
-
-        await _master.LaunchesAsync();
-    }
-
-    [Theory]
     [InlineData("store/checkpoint", "store/consumequeue/Orders/0/00000000000000000000")]
     [InlineData("store/replaced-1/checkpoint", "store/replaced-1/commitlog/00000000000000000000")]
     public async Task A_store_whose_log_is_lost_or_set_aside_counts_as_new(string checkpoint, string file)
@@ -134,18 +120,5 @@ public sealed class EmptyMasterTests : IDisposable
         File.Delete(_master["store/recovering"]);
 
         await _master.LaunchesAsync();
-    }
-
-    [Fact]
-    public async Task The_override_starts_a_waiting_master_once()
-    {
-        _master.Start(Slaves);
-        await _master.HoldsAsync(Waiting);
-
-        _master.Write("store/start-empty");
-        await _master.LaunchesAsync();
-
-        _master.Start(Slaves);
-        await _master.HoldsAsync(Waiting);
     }
 }

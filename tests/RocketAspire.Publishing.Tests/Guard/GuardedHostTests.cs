@@ -5,7 +5,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Guard;
 
 /// <summary>The published scripts of a master's host, with a launcher that leaves a file and ends.</summary>
-[Trait("Run", "Medium")]
 public sealed class GuardedHostTests : IAsyncLifetime
 {
     private const string Refusal = "start.sh: broker-a has an empty store, and its slave broker-a-s has messages that a start would lose; "

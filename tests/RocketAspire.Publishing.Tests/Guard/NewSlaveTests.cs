@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 
 namespace RocketAspire.Publishing.Tests.Guard;
 
-[Trait("Run", "Medium")]
 public sealed class NewSlaveTests : IDisposable
 {
     private const int FileBytes = StandInReplica.FileBytes;
@@ -18,7 +17,6 @@ public sealed class NewSlaveTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0, 0, false)]
     [InlineData(0, 3, true)]
     [InlineData(5000, 2, false)]
     public async Task A_new_slave_starts_with_the_oldest_record_of_its_master(long expiredFiles, int fullFiles, bool hasIpv6)

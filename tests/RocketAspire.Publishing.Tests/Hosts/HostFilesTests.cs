@@ -217,35 +217,6 @@ public sealed class HostFilesTests : IDisposable
         }
     }
 
-    [Fact]
-    [Trait("Run", "Medium")]
-    public async Task Units_are_what_systemd_takes()
-    {
-        Programs.Need("systemd-analyze", "units aren't verified");
-        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
-        var units = Directory.GetFiles(_folder["out/10.0.0.1/systemd"]);
-        Assert.Equal(4, units.Length);
-        var (code, output) = await Programs.RunAsync(_folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]);
-        Assert.True(code == 0, output);
-        Assert.DoesNotContain(_folder.Path, output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Run", "Medium")]
-    public async Task Scripts_are_clean()
-    {
-        Programs.Need("shellcheck", "scripts aren't checked");
-        Published.To(_folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "10.0.0.1"], static cluster =>
-            cluster.WithAuthentication().AddTopic("orders"));
-        var scripts = Directory
-            .GetFiles(_folder["out/10.0.0.1"], "*.sh")
-            .Select(f => Path.GetFileName(f)!)
-            .Order(StringComparer.Ordinal)
-            .ToArray();
-        Assert.Equal(["access.sh", "install.sh", "lib.sh", "restart.sh", "run-node.sh", "setup.sh", "start.sh", "stop.sh"], scripts);
-        Assert.Equal((0, ""), await Programs.RunAsync(_folder["out/10.0.0.1"], null, "shellcheck", ["-x", .. scripts]));
-    }
-
     private static void Check(ClusterPlan plan, int count)
     {
         var hosts = Enumerable.Range(1, count).Select(i => string.Create(CultureInfo.InvariantCulture, $"10.0.0.{i}")).ToList();

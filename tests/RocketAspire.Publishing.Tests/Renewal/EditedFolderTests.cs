@@ -8,7 +8,6 @@ using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>A publish into a folder whose files were edited or damaged follows the edit or refuses it, and never guesses.</summary>
-[Trait("Run", "Medium")]
 public sealed class EditedFolderTests : IDisposable
 {
     private const string Administrator = "ROCKETMQ_ADMINISTRATOR_SECRET";

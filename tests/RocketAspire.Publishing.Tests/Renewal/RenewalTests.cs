@@ -7,7 +7,6 @@ using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>A second publish keeps each node with its data, says what changes, and refuses what would lose messages.</summary>
-[Trait("Run", "Medium")]
 public sealed class RenewalTests : IDisposable
 {
     private const string ThreeHosts = "hosts=10.0.0.1,10.0.0.2,10.0.0.3";

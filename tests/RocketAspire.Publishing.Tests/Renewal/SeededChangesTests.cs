@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>Random sequences of changes. Each publish is refused and changes no file, or keeps every node with its data.</summary>
-[Trait("Run", "Medium")]
 public sealed class SeededChangesTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -16,12 +15,6 @@ public sealed class SeededChangesTests : IDisposable
     [Theory]
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void No_sequence_separates_a_node_from_its_data(string kind) => Assert.True(Run(kind, seed: 1, steps: 12) > 0);
-
-    [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
-    [Trait("Run", "Full")]
-    public void Nor_do_many_longer_ones(string kind) =>
-        Assert.InRange(Enumerable.Range(2, 8).Sum(seed => Run(kind, seed, steps: 25)), 60, 190);
 
     private static BrokerGroup AnyGroup(Random random, string name) => random.Next(4) switch
     {
@@ -53,7 +46,7 @@ public sealed class SeededChangesTests : IDisposable
     }
 
     /// <returns>The number of accepted changes.</returns>
-    private int Run(string kind, int seed, int steps)
+    internal int Run(string kind, int seed, int steps)
     {
         var (random, folder, plan, accepted) = (new Random(seed), _folder[$"{kind}{seed}"], PlanPublisher.Usual, 0);
         var publisher = new PlanPublisher(folder, kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };

@@ -7,7 +7,6 @@ using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>No publish makes a recorded broker read its offsets, topics, groups or accounts from another place.</summary>
-[Trait("Run", "Medium")]
 public sealed class TableSettingsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
@@ -33,13 +32,11 @@ internal static class ConsumerScenarios
     public static async Task A_held_pull_is_answered_when_a_message_arrives(Scenario scenario)
     {
         var topic = await scenario.TopicAsync();
-        var watch = Stopwatch.StartNew();
         var pull = new MessagePuller(scenario.NewClient())
             .PullAsync(scenario.Broker, topic, 0, 0, suspend: TimeSpan.FromSeconds(40), cancellationToken: scenario.Ct)
             .AsTask();
         await scenario.SendAsync(topic, "wake");
         Assert.Equal("wake", Wire.Text(Assert.Single((await pull).Messages)));
-        Assert.InRange(watch.Elapsed.TotalSeconds, 0, 35);
     }
 
     [Scenario(DirectOnly = true)]

@@ -33,7 +33,6 @@ public sealed class FailoverCluster : IAsyncDisposable
         DataPath = resource.DataPath;
         Nodes = resource.Nodes;
         Connection = Connect(TimeSpan.FromSeconds(10));
-        WithLongTimeout = Connect(TimeSpan.FromSeconds(30));
         Admin = new RocketMQAdmin(Connection);
     }
 
@@ -49,9 +48,6 @@ public sealed class FailoverCluster : IAsyncDisposable
 
     /// <summary>Waits longer than a broker does for its slave: what it answers then is to be seen.</summary>
     public RocketMQConnection Connection { get; }
-
-    /// <summary>Waits longer than any test pauses a node.</summary>
-    public RocketMQConnection WithLongTimeout { get; }
 
     public RocketMQAdmin Admin { get; }
 
@@ -127,12 +123,9 @@ public sealed class FailoverCluster : IAsyncDisposable
 
     public Task CreateTopicAsync(string topic, int queues) => Admin.CreateOnMastersAsync(topic, queues, Ct);
 
-    public Task AssertLogsAgreeAsync() => Admin.AssertLogsAgreeAsync(Topology, DataPath, Ct);
-
     public async ValueTask DisposeAsync()
     {
         await Connection.DisposeAsync();
-        await WithLongTimeout.DisposeAsync();
         await _app.DisposeAsync();
         await _builder.DisposeAsync();
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 
 namespace RocketAspire.TestSupport.Consoles;
@@ -9,6 +10,7 @@ public sealed class BrowserSession : IAsyncDisposable
 
     private readonly IBrowser _browser;
     private readonly Uri _url;
+    private readonly ConcurrentQueue<IBrowserContext> _windows = [];
 
     private BrowserSession(IBrowser browser, Uri url) => (_browser, _url) = (browser, url);
 
@@ -40,6 +42,8 @@ public sealed class BrowserSession : IAsyncDisposable
                 AcceptDownloads = true,
             }
         );
+        _windows.Enqueue(context);
+        context.SetDefaultTimeout(120_000);
         await context.AddCookiesAsync([
             new() { Name = "rocketaspire-lang", Value = language, Url = _url.ToString() },
             new() { Name = "rocketaspire-theme", Value = theme, Url = _url.ToString() }]);
@@ -63,7 +67,7 @@ public sealed class BrowserSession : IAsyncDisposable
 
     public static async Task WaitUntilConnectedAsync(IPage page)
     {
-        await Assertions.Expect(page.Locator("[data-live='true']")).ToHaveCountAsync(1, new() { Timeout = 60_000 });
+        await Assertions.Expect(page.Locator("[data-live='true']")).ToHaveCountAsync(1);
         await page.Locator("h1").First.WaitForAsync();
     }
 
@@ -124,5 +128,8 @@ public sealed class BrowserSession : IAsyncDisposable
     public static Task ScreenshotAsync(IPage page, string name, bool fullPage = true) =>
         page.ScreenshotAsync(new() { Path = Path.Combine(ConsoleProcess.Artifacts, name + ".png"), FullPage = fullPage });
 
-    public async ValueTask DisposeAsync() => await SharedBrowser.CloseWindowsAsync(_browser);
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var window in _windows) await window.CloseAsync();
+    }
 }

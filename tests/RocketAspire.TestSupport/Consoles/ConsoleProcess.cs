@@ -7,7 +7,7 @@ public sealed class ConsoleProcess : IAsyncDisposable
 {
     private const string AddressLabel = "console: ";
 
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
 
     private readonly RunningProgram _program;
 
@@ -15,7 +15,7 @@ public sealed class ConsoleProcess : IAsyncDisposable
 
     public Uri Url { get; private set; } = new("http://127.0.0.1");
 
-    public HttpClient Http { get; } = new(new HttpClientHandler { UseCookies = false }) { Timeout = TimeSpan.FromSeconds(20) };
+    public HttpClient Http { get; } = new(new HttpClientHandler { UseCookies = false }) { Timeout = TimeSpan.FromMinutes(2) };
 
     public long WorkingSet
     {

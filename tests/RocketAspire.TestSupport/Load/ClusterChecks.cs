@@ -31,7 +31,7 @@ public static class ClusterChecks
                 ends = [];
                 foreach (var node in group) ends.Add(await admin.LogEndAsync(node, ct));
                 return ends.Distinct().Count() == 1;
-            });
+            }, Pace.Limit);
             var logs = group.Select(node => ReadLog(Path.Combine(folder, node.Name, "store"), ends[0])).ToList();
             foreach (var (node, log) in group.Zip(logs).Skip(1))
             {

@@ -59,7 +59,7 @@ public sealed class Consumers : IAsyncDisposable
             if (missing is { } one && !_read.ContainsKey(one)) return false;
             missing = places.Cast<Place?>().FirstOrDefault(p => !_read.ContainsKey(p!.Value));
             return missing is null;
-        });
+        }, Pace.Limit);
     }
 
     public async ValueTask DisposeAsync()

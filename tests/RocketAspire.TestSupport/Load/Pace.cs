@@ -12,6 +12,9 @@ public sealed class Pace
     /// <summary>The fault that follows a wait meets the full load.</summary>
     private const int AfterWaitMs = 400;
 
+    /// <summary>Only ends a test that hangs. A node's start alone can take 20 s on a busy machine.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
     private long _fastUntil;
 
     /// <inheritdoc cref="Eventually.TrueAsync(string, Func{bool}, TimeSpan?)"/>
@@ -19,7 +22,7 @@ public sealed class Pace
     {
         Volatile.Write(ref _fastUntil, Environment.TickCount64 + AfterWaitMs);
         return condition();
-    });
+    }, Limit);
 
     /// <summary>The pause of a sender after one message.</summary>
     public Task PauseAsync(bool wasAcknowledged) =>

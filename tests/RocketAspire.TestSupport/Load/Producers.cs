@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
@@ -32,17 +31,13 @@ public sealed class Producers : IAsyncDisposable
     private readonly CancellationTokenSource _enough = new();
     private readonly ConcurrentDictionary<Place, Acknowledged> _acknowledged = new();
     private readonly ConcurrentDictionary<string, int> _failures = new();
-    private readonly long[] _lastSuccess;
-    private readonly TimeSpan[] _longestGap;
     private readonly List<Task> _running = [];
     private volatile TopicRouteData? _route;
 
-    private Producers(string nameServers, string topic, int senders)
+    private Producers(string nameServers, string topic)
     {
         _connection = RocketMQConnection.Create(nameServers);
         _topic = topic;
-        _lastSuccess = new long[senders];
-        _longestGap = new TimeSpan[senders];
     }
 
     public IReadOnlyDictionary<Place, Acknowledged> Acknowledged => _acknowledged;
@@ -61,9 +56,8 @@ public sealed class Producers : IAsyncDisposable
     /// <param name="ct">Ends the start.</param>
     public static async Task<Producers> StartAsync(ClusterTopology cluster, string topic, int senders, int least, CancellationToken ct)
     {
-        var producers = new Producers(cluster.NameServerList, topic, senders);
+        var producers = new Producers(cluster.NameServerList, topic);
         await producers.RefreshRouteAsync(ct);
-        producers.ResetGaps();
         producers._running.Add(producers.FollowRouteAsync());
         for (var sender = 0; sender < senders; sender++)
         {
@@ -74,7 +68,6 @@ public sealed class Producers : IAsyncDisposable
         try
         {
             foreach (var group in cluster.Brokers.Select(static b => b.BrokerName).Distinct()) await producers.MoreAsync(least, group);
-            producers.ResetGaps();
             return producers;
         }
         catch
@@ -98,48 +91,6 @@ public sealed class Producers : IAsyncDisposable
             var came = CountOf(broker) - before;
             throw new TimeoutException($"{e.Message}; {came} were; failed tries: {Failures}; route: {Describe(_route)}", e);
         }
-    }
-
-    public void ResetGaps()
-    {
-        for (var i = 0; i < _lastSuccess.Length; i++)
-        {
-            Volatile.Write(ref _lastSuccess[i], Stopwatch.GetTimestamp());
-            _longestGap[i] = TimeSpan.Zero;
-        }
-    }
-
-    /// <summary>The longest time that any sender went without an acknowledged message, since the last reset.</summary>
-    public TimeSpan LongestGap()
-    {
-        var longest = TimeSpan.Zero;
-        for (var i = 0; i < _lastSuccess.Length; i++)
-        {
-            var open = Stopwatch.GetElapsedTime(Volatile.Read(ref _lastSuccess[i]));
-            foreach (var gap in (TimeSpan[])[open, _longestGap[i]])
-                if (gap > longest) longest = gap;
-        }
-
-        return longest;
-    }
-
-    /// <summary>Answers the longest gap in words.</summary>
-    /// <param name="what">What was done to the cluster.</param>
-    /// <param name="limit">Of <see cref="LongestGap"/>.</param>
-    /// <exception cref="WrongResultException">A sender went without an acknowledged message for longer.</exception>
-    public string CheckGap(string what, TimeSpan limit)
-    {
-        var gap = LongestGap();
-        var text = $"{what}: longest gap {gap.TotalMilliseconds:0} ms over {Count} messages; failed tries: {Failures}";
-        return gap < limit ? text : throw new WrongResultException($"{text}; a gap may last {limit.TotalMilliseconds:0} ms");
-    }
-
-    /// <summary>How long ago the last message of any sender was acknowledged.</summary>
-    public TimeSpan ShortestSilence()
-    {
-        var last = long.MinValue;
-        for (var i = 0; i < _lastSuccess.Length; i++) last = Math.Max(last, Volatile.Read(ref _lastSuccess[i]));
-        return Stopwatch.GetElapsedTime(last);
     }
 
     public async ValueTask DisposeAsync()
@@ -189,9 +140,6 @@ public sealed class Producers : IAsyncDisposable
             var place = new Place(queue.BrokerName, sent.Queue.QueueId, sent.QueueOffset);
             var acknowledged = new Acknowledged(sender, number, text);
             if (!_acknowledged.TryAdd(place, acknowledged)) throw new WrongResultException($"the place {place} of {text} was given twice");
-            var gap = Stopwatch.GetElapsedTime(Volatile.Read(ref _lastSuccess[sender]));
-            Volatile.Write(ref _lastSuccess[sender], Stopwatch.GetTimestamp());
-            if (gap > _longestGap[sender]) _longestGap[sender] = gap;
             return true;
         }
         catch (RocketMQResponseException e)

@@ -5,7 +5,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>adopt</c> on a running cluster of the engine.</summary>
-[Trait("Run", "Medium")]
 public sealed class AdoptTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

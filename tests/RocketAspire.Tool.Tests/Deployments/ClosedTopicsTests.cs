@@ -7,7 +7,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>restart --close-topics</c> on two masters of the engine.</summary>
-[Trait("Run", "Medium")]
 public sealed class ClosedTopicsTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
@@ -121,7 +120,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
         await RestartAsync([]);
 
         Assert.Contains($"broker-a Orders {PermName.Read} {1 << 16}", await PermissionsAsync());
-        Assert.Equal(0, (await ToolRun.OfAsync(_server, "broker", "drain", "broker-a", "--undo", "--timeout", "30")).ExitCode);
+        Assert.Equal(0, (await ToolRun.OfAsync(_server, "broker", "drain", "broker-a", "--undo")).ExitCode);
         Assert.Equal(before, await PermissionsAsync());
     }
 
@@ -164,7 +163,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
 
     private async Task DrainAsync(string group)
     {
-        var drain = await ToolRun.OfAsync(_server, "broker", "drain", group, "--quiet", "1ms", "--timeout", "30");
+        var drain = await ToolRun.OfAsync(_server, "broker", "drain", group, "--quiet", "1ms");
         Assert.True(drain.ExitCode == 0, drain.Output + drain.Errors);
     }
 

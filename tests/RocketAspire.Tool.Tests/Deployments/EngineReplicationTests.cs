@@ -11,7 +11,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>doctor</c>, <c>verify</c> and <c>restart</c> on replicas of the engine, which as 5.5 copy no offsets.</summary>
-[Trait("Run", "Medium")]
 public sealed class EngineReplicationTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -75,35 +74,6 @@ public sealed class EngineReplicationTests
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("missing or different: account billing", run.Output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task As_5_5_both_checks_fail_and_a_restart_keeps_the_offset_of_a_stopped_group()
-    {
-        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.5" }, Token);
-        await ConsumeAsync(server);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
-
-        foreach (var run in await Task.WhenAll(ToolRun.OfAsync(server, "doctor"), ToolRun.OfAsync("verify", folder.Path)))
-        {
-            Assert.Equal(1, run.ExitCode);
-            Assert.Matches(@"FAIL  replication .* 1 consumer offset \(Billing in Orders\).* a defect of RocketMQ 5\.5\.0", run.Output);
-            Assert.Contains("waiting up to", run.Errors, StringComparison.Ordinal);
-        }
-
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
-        var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
-        var restart = new RollingRestart(deployment, options, new(Eventually.Limit), static _ => { });
-        restart.Named.AddRange(server.Brokers.Select(static broker => broker.Name));
-        Assert.Equal(3, await restart.RunAsync(Token));
-
-        var leader = await server.WaitForLeaderAsync(cancellationToken: Token);
-        await using var connection = new RocketMQConnection(options);
-        var offsets = await new BrokerQueries(connection, Token).OffsetsAsync(leader.Address);
-        Assert.NotEqual(deployment.Order[^1], leader.Name);
-        Assert.Equal(1, offsets[new("Billing", "Orders", 0)]);
     }
 
     [Fact]

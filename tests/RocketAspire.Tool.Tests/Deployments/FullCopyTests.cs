@@ -9,7 +9,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>Replicas whose logs end where their leader's does, and that still aren't full copies.</summary>
-[Trait("Run", "Medium")]
 public sealed class FullCopyTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -8,7 +8,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>A master of Apache's controllers refuses sends from before an election until it is a slave.</summary>
-[Trait("Run", "Medium")]
 public sealed class HandoverTests : IAsyncLifetime
 {
     private const string AllSteps = "set 1002, elect, demote, set 2";
@@ -179,7 +178,7 @@ public sealed class HandoverTests : IAsyncLifetime
     private Task<ToolRun> ElectAsync()
     {
         var server = _nodes.Addresses["namesrv-1"];
-        return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server, "--timeout", "30");
+        return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server);
     }
 
     private Task<int> RestartAsync(string[] named, CancellationToken token)

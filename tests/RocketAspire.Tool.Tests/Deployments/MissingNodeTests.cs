@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What the commands say while a recorded broker is gone.</summary>
-[Trait("Run", "Medium")]
 public sealed class MissingNodeTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -65,7 +65,6 @@ public sealed class OffsetReturnTests
     }
 
     [Theory]
-    [Trait("Run", "Medium")]
     [InlineData(3, false, 3, "copied 1 consumer offset (Billing in Orders) back to broker-a")]
     [InlineData(3, true, 3, "copied 1 consumer offset (Billing in Orders) back to broker-a")]
     [InlineData(9, false, 1, "it has reached 9 on a slave, and broker-a keeps 1: the master's queue ends at 3")]
@@ -97,7 +96,6 @@ public sealed class OffsetReturnTests
     }
 
     [Fact]
-    [Trait("Run", "Medium")]
     public async Task A_restart_that_finds_the_master_stopped_lists_what_the_slave_is_ahead_and_copies_nothing()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.3" }, Ct);

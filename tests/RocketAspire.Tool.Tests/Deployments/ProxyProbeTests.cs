@@ -60,9 +60,8 @@ public sealed class ProxyProbeTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_frozen_proxy_fails() =>
-        Assert.Contains("silent for 5 s", await ProxyProbe.WhyNotAsync($"{_port.LocalEndpoint}", Token), StringComparison.Ordinal);
+        Assert.Contains("silent for 1 s", await ProxyProbe.WhyNotAsync($"{_port.LocalEndpoint}", TimeSpan.FromSeconds(1), Token));
 
     [Fact]
     public async Task A_closed_port_fails() => Assert.NotNull(await ProxyProbe.WhyNotAsync(StubCluster.UnusedAddress(), Token));

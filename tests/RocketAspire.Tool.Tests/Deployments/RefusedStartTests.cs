@@ -3,7 +3,6 @@ using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
-[Trait("Run", "Medium")]
 public sealed class RefusedStartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -11,7 +11,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What <c>doctor</c> and <c>verify</c> find of a master and its slave.</summary>
-[Trait("Run", "Medium")]
 public sealed class ReplicationTests : IAsyncLifetime
 {
     private static readonly (string, string) Billing = ("Orders", "Billing");

@@ -6,7 +6,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>How a rolling restart keeps the consumer offsets of a DLedger group whose followers copy none.</summary>
-[Trait("Run", "Medium")]
 public sealed class RestartOffsetTests : IAsyncLifetime
 {
     private const string Leader = "broker-a-n0";

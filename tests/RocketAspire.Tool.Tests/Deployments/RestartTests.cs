@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Config;
@@ -9,7 +8,6 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>The order of a rolling restart, where it stops, and how it continues.</summary>
-[Trait("Run", "Medium")]
 public sealed class RestartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -33,7 +31,6 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_node_that_doesn_t_catch_up_stops_the_restart_and_a_second_call_continues()
     {
         await using var nodes = await StartAsync();
@@ -66,7 +63,6 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_node_whose_former_files_keep_it_behind_restarts_first()
     {
         await using var nodes = await StartAsync();
@@ -112,14 +108,15 @@ public sealed class RestartTests : IDisposable
     {
         await using var nodes = await StartAsync("2m-2s-async");
         nodes.Revisions["broker-a"] = nodes.Revisions["broker-b"] = "old";
+        var (time, poll) = (new SkippingTime(), TimeSpan.FromHours(1));
         List<long> times = [];
         using var deployment =
-            new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = _ => times.Add(Stopwatch.GetTimestamp()) };
+            new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = _ => times.Add(time.GetTimestamp()) };
 
-        await RunAsync(deployment, poll: TimeSpan.FromMilliseconds(400));
+        await RunAsync(deployment, poll: poll, time: time);
 
         Assert.Equal(["broker-a", "broker-b"], deployment.Order);
-        Assert.True(Stopwatch.GetElapsedTime(times[0], times[1]) > TimeSpan.FromMilliseconds(400));
+        Assert.True(time.GetElapsedTime(times[0], times[1]) > poll);
     }
 
     [Theory]
@@ -185,7 +182,6 @@ public sealed class RestartTests : IDisposable
     }
 
     [Theory]
-    [Trait("Run", "Long")]
     [InlineData("2m-2s-sync", "broker-a")]
     [InlineData("2m-2s-async", "broker-a-s")]
     public async Task A_started_broker_of_RocketMQ_4_is_not_in_sync_before_its_group_copies_a_message(string topology, string node)
@@ -223,9 +219,10 @@ public sealed class RestartTests : IDisposable
         Assert.Contains("START_SECONDS=1 STOP_SECONDS=1", run.Errors, StringComparison.Ordinal);
     }
 
-    private static Task<int> RunAsync(Deployment deployment, Action<string>? say = null, TimeSpan poll = default)
+    private static Task<int> RunAsync(Deployment deployment, Action<string>? say = null, TimeSpan poll = default, TimeProvider? time = null)
     {
         var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit };
+        if (time is not null) options = options with { Time = time };
         return new RollingRestart(deployment, options, new(TimeSpan.Zero) { RoutePoll = poll }, say ?? (static _ => { }))
             .RunAsync(TestContext.Current.CancellationToken);
     }

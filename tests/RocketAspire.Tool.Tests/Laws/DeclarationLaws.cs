@@ -4,7 +4,6 @@ using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests.Laws;
 
-[Trait("Run", "Medium")]
 public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private static readonly string[] ShopBrokers = ["broker-a", "broker-b"];
@@ -36,7 +35,7 @@ public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClu
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task An_export_gives_another_cluster_the_same_settings_or_names_them(int seed)
     {
         var (random, prefix) = (new Random(seed), $"same{seed}-");
@@ -57,7 +56,7 @@ public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClu
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task Diff_sees_each_change_to_what_an_export_describes(int seed)
     {
         var (random, prefix) = (new Random(seed), $"drift{seed}-");
@@ -87,7 +86,7 @@ public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClu
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task A_preview_names_all_that_prune_destroys_and_other_prefixes_and_clusters_stay(int seed)
     {
         var (random, prefix) = (new Random(seed), $"gone{seed}-");

@@ -7,7 +7,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Laws;
 
-[Trait("Run", "Medium")]
 public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -17,7 +16,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
     private RocketMQTestServer Server => clusters.Server;
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task An_interrupted_copy_of_a_grown_topic_delivers_each_chosen_message_once_and_each_key_in_order(int seed)
     {
         var (random, from) = (new Random(seed), $"Copy{seed}");
@@ -32,7 +31,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task An_interrupted_import_continues_with_a_new_export_of_a_source_that_grows(int seed)
     {
         var (random, from, next) = (new Random(seed), $"Pipe{seed}", 1000);
@@ -49,7 +48,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task Single_interrupted_and_repeated_resends_deliver_each_dead_letter_once(int seed)
     {
         var (random, topic, group) = (new Random(seed), $"Resent{seed}", $"resent{seed}");

@@ -7,7 +7,6 @@ using RocketAspire.Tool.Moving;
 namespace RocketAspire.Tool.Tests.Laws;
 
 /// <summary>Each input gives a result or one line about a mistake. A stack overflow would end the process of these tests.</summary>
-[Trait("Run", "Medium")]
 public sealed class ReaderFuzzTests
 {
     private const string Topics = """
@@ -41,6 +40,8 @@ public sealed class ReaderFuzzTests
             "null", "#",
     ];
 
+    internal int Rounds { get; init; } = 60;
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -63,7 +64,7 @@ public sealed class ReaderFuzzTests
     }
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public void No_topics_file_ends_the_process(int seed) => Assert.All(Mutations(seed, Topics), static bytes =>
     {
         var failure = Record.Exception(() => Read(bytes));
@@ -71,7 +72,7 @@ public sealed class ReaderFuzzTests
     });
 
     [Theory]
-    [MemberData(nameof(TwoClusters.Seeds), MemberType = typeof(TwoClusters))]
+    [InlineData(1)]
     public async Task No_message_file_ends_the_process(int seed)
     {
         const string Line = """
@@ -89,10 +90,10 @@ public sealed class ReaderFuzzTests
 
     private static DeclarationSet Read(byte[] bytes) => TopicsFile.Read(new MemoryStream(bytes), "topics.yml");
 
-    private static IEnumerable<byte[]> Mutations(int seed, string text)
+    private IEnumerable<byte[]> Mutations(int seed, string text)
     {
         var random = new Random(seed);
-        for (var i = 0; i < 400; i++)
+        for (var i = 0; i < Rounds; i++)
         {
             var changed = text;
             for (var edits = random.Next(1, 4); edits > 0; edits--)

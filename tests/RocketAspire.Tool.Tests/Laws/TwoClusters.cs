@@ -18,10 +18,6 @@ public sealed class TwoClusters : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private EmbeddedBroker _payments = null!;
 
-    /// <summary>A few seeds, or as many as TOOL_SEEDS names.</summary>
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("TOOL_SEEDS"), out var count) ? count : 3)];
-
     public RocketMQTestServer Server { get; private set; } = null!;
 
     public string Shop { get; private set; } = "";

@@ -8,7 +8,6 @@ using RocketAspire.Testing;
 namespace RocketAspire.Tool.Tests.Recovery;
 
 /// <summary>The engine drops no retry, so an ordinary topic stands in for Apache's revive log.</summary>
-[Trait("Run", "Long")]
 public sealed class DroppedRetriesTests : IAsyncLifetime
 {
     private const string Log = "ReviveLog";

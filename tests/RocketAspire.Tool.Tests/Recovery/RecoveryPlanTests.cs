@@ -7,7 +7,6 @@ using RocketAspire.Tool.Tests.Deployments;
 namespace RocketAspire.Tool.Tests.Recovery;
 
 /// <summary>What <c>recover</c> and <c>restart</c> decide from the stores, while the master <c>broker-a</c> doesn't answer.</summary>
-[Trait("Run", "Long")]
 public sealed class RecoveryPlanTests : IAsyncLifetime
 {
     private const string Master = "broker-a";

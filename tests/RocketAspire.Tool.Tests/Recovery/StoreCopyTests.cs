@@ -2,7 +2,6 @@ using RocketAspire.Tool.Deployments.Stores;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 
-[Trait("Run", "Long")]
 public sealed class StoreCopyTests : IDisposable
 {
     private const int LogEnd = 19;

@@ -6,7 +6,6 @@ using RocketAspire.Tool.Recovery.Masters;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 
-[Trait("Run", "Long")]
 public sealed class TableRepairTests : IDisposable
 {
     private readonly LocalStores _stores = new();

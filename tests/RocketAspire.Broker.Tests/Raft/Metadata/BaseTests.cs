@@ -67,7 +67,6 @@ public sealed class BaseTests
 
     /// <summary>Power goes at each operation of taking a base: either the old log is there, or the new one and its tables.</summary>
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_base_transfer_that_loses_power_anywhere_leaves_no_new_log_without_its_tables()
     {
         await using var leader = await LeaderWithoutItsFirstFilesAsync();

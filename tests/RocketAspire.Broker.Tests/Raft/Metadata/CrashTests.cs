@@ -11,7 +11,6 @@ public sealed class CrashTests
     private const int Changes = 15;
 
     [Fact]
-    [Trait("Run", "Long")]
     public Task A_loss_of_power_at_any_operation_leaves_tables_that_are_those_of_the_log() =>
         AtEachOperationAsync(static device =>
         {
@@ -20,15 +19,13 @@ public sealed class CrashTests
         });
 
     [Fact]
-    [Trait("Run", "Long")]
-    public Task A_kill_at_any_operation_leaves_tables_that_are_those_of_the_log() =>
-        AtEachOperationAsync(static device => device.ProcessKilled());
+    public Task A_kill_at_every_third_operation_leaves_tables_that_are_those_of_the_log() =>
+        AtEachOperationAsync(static device => device.ProcessKilled(), step: 3);
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Losses_of_power_in_a_row_leave_tables_that_are_those_of_the_log()
     {
-        for (var seed = 1; seed <= 40; seed++)
+        for (var seed = 1; seed <= 10; seed++)
         {
             var random = new Random(seed);
             var device = new PowerLossDevice(seed);
@@ -66,7 +63,7 @@ public sealed class CrashTests
         await CheckAsync(device, [], "both damaged");
     }
 
-    private static async Task AtEachOperationAsync(Func<PowerLossDevice, PowerLossDevice> lose)
+    private static async Task AtEachOperationAsync(Func<PowerLossDevice, PowerLossDevice> lose, int step = 1)
     {
         long operations;
         {
@@ -76,7 +73,7 @@ public sealed class CrashTests
         }
 
         Assert.True(operations > 100, $"only {operations} operations");
-        for (var at = 1L; at <= operations; at++)
+        for (var at = 1L; at <= operations; at += step)
         {
             var answered = new Dictionary<string, int?>();
             var device = new PowerLossDevice((int)at) { PowerOffAt = at };

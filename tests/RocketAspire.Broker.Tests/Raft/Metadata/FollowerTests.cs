@@ -54,7 +54,6 @@ public sealed class FollowerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Replay_from_any_older_position_ends_with_the_same_tables()
     {
         await using var leader = await MetadataNode.OpenAsync(time: new ManualTimeProvider());

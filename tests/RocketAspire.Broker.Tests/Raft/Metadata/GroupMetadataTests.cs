@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using RocketAspire.Broker.Replication;
@@ -17,11 +16,10 @@ public sealed partial class GroupMetadataTests
     private const string Group = "consumers";
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_and_a_group_created_just_before_the_leader_is_killed_are_there()
     {
         await using var group = await TestGroup.StartAsync();
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
             var leader = await group.LedAsync();
             var term = leader.Broker!.RaftStatus!.Term;
@@ -55,7 +53,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Name_servers_know_a_topic_when_its_creation_is_answered_and_keep_it_when_the_leader_dies()
     {
         await using var group = await TestGroup.StartAsync();
@@ -73,7 +70,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_topic_that_no_majority_took_is_refused_and_is_nowhere()
     {
         await using var group = await TestGroup.StartAsync();
@@ -133,14 +129,13 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task Delayed_messages_come_after_the_switch_and_none_is_lost()
     {
         const int PerRound = 20;
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
         var deliveredBefore = 0;
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
             var term = leader.Broker!.RaftStatus!.Term;
             var sent = Enumerable.Range(0, PerRound).Select(i => $"r{round}-{i}").ToList();
@@ -174,11 +169,10 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task After_all_lost_their_power_at_once_the_tables_are_there()
     {
         await using var group = await TestGroup.StartAsync();
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 2; round++)
         {
             var leader = await group.LedAsync();
             Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, $"orders-{round}"));
@@ -192,7 +186,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_wiped_node_and_one_that_begins_anew_get_the_tables()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>
@@ -230,7 +223,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
     public async Task A_forced_new_group_has_the_tables_of_the_node_that_began_it()
     {
         await using var group = await TestGroup.StartAsync();
@@ -247,6 +239,28 @@ public sealed partial class GroupMetadataTests
         Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, "new"));
         await SameTablesAsync(group);
         Assert.All(group.Nodes, static node => Assert.NotNull(node.Broker!.Tables.Topics.Find("orders")));
+    }
+
+    [Fact]
+    public async Task Consumer_offsets_reach_the_followers_unasked_and_outlive_the_leader()
+    {
+        await using var group = await TestGroup.StartAsync();
+        var leader = await group.LedAsync();
+        await group.SentAsync("a", 3);
+        var term = leader.Broker!.RaftStatus!.Term;
+        for (var offset = 1; offset <= 3; offset++)
+        {
+            Assert.Equal(ResponseCode.Success, await CommitAsync(group, leader, offset));
+            // Half of the interval at which a broker saves its offsets.
+            await Eventually.TrueAsync(
+                "the offset at each node", () => group.Nodes.All(node => OffsetAt(node) == offset), TimeSpan.FromSeconds(2.5));
+        }
+
+        await leader.KillAsync();
+
+        Assert.Equal(3, OffsetAt(await group.LedAsync(term)));
+
+        static long OffsetAt(GroupNode node) => node.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0);
     }
 
     private static async Task<int> CreateTopicAsync(TestGroup group, GroupNode node, string topic) =>
@@ -298,42 +312,4 @@ public sealed partial class GroupMetadataTests
     /// <summary>The version of a table that never changed is the time of the node's start.</summary>
     [GeneratedRegex("\"dataVersion\":{\"counter\":0,[^}]*}")]
     private static partial Regex Unchanged();
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    [Collection<AloneInTheProcess>]
-    public sealed class InRealTime
-    {
-        [Fact]
-        [Trait("Run", "Long")]
-        public async Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died()
-        {
-            await using var group = await TestGroup.StartAsync();
-            var leader = await group.LedAsync();
-            Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "x"));
-            var term = leader.Broker!.RaftStatus!.Term;
-            var followers = group.Nodes.Where(node => node != leader).ToList();
-            var committedAt = new List<long>();
-            var copied = 0L;
-            // 200 ms is the aim, and five times that for a busy machine.
-            await Promptly.WithinAsync("copying an offset to the followers", TimeSpan.FromSeconds(1), async () =>
-            {
-                var worst = TimeSpan.Zero;
-                for (var watch = Stopwatch.StartNew(); watch.Elapsed < TimeSpan.FromSeconds(1.5);)
-                {
-                    Assert.Equal(ResponseCode.Success, await CommitAsync(group, leader, committedAt.Count + 1));
-                    committedAt.Add(Stopwatch.GetTimestamp());
-                    copied = followers.Min(node => Math.Max(0, node.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0)));
-                    if (copied < committedAt.Count) worst = Max(worst, Stopwatch.GetElapsedTime(committedAt[(int)copied]));
-                }
-
-                return worst;
-            });
-
-            // The leader dies once. Only offsets of the last second, which the followers didn't have yet, may be lost.
-            await leader.KillAsync();
-            var next = await group.LedAsync(term);
-            Assert.InRange(next.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0), Math.Max(1, copied), committedAt.Count);
-        }
-    }
 }

@@ -76,13 +76,13 @@ internal sealed class MetadataNode : IAsyncDisposable
             BootId = static () => "boot",
         };
         options = change?.Invoke(options) ?? options;
-        var store = await MessageStore.OpenAsync(options, device, TimeProvider.System, NullLoggerFactory.Instance, Ct);
+        var store = await MessageStore.OpenAsync(options, device, TestClock.Current, NullLoggerFactory.Instance, Ct);
         try
         {
             var live = NewTables();
             var metadata = await GroupMetadata.OpenAsync(
                 new MetadataOptions(Path.Combine(root, "config"), commitTimeout ?? Forever, Forever, maxRecordBytes),
-                store, live, NewTables(), device, time ?? TimeProvider.System, NullLoggerFactory.Instance, Ct);
+                store, live, NewTables(), device, time ?? TestClock.Current, NullLoggerFactory.Instance, Ct);
             return new MetadataNode(store, live, metadata);
         }
         catch

@@ -1,0 +1,180 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.AppHosts;
+
+namespace RocketAspire.AppHost.Long.Tests;
+
+/// <summary>
+/// A cluster in an application of its own: whatever becomes of it, the rest of the application is as it would be without.
+/// </summary>
+public sealed class ApplicationTests
+{
+    private const string Neighbour = "neighbour";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task A_wrong_setting_fails_the_cluster_with_one_line_in_its_log_and_nothing_else()
+    {
+        var ct = Limited();
+        await using var builder = Application("--topology", "2m");
+        var cluster = builder.AddRocketMQ("rocketmq");
+        await using var app = await StartAsync(builder, ct);
+
+        await app.ResourceNotifications.WaitForResourceAsync(Neighbour, KnownResourceStates.Running, ct);
+        await app.ResourceNotifications.WaitForResourceAsync("rocketmq", KnownResourceStates.FailedToStart, ct);
+        await app.ResourceNotifications.WaitForResourceAsync("broker-a", KnownResourceStates.FailedToStart, ct);
+        const string Line = "rocketmq can't start: --topology: '2m' is not allowed; "
+            + "allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single";
+        Assert.Equal([Line], await LogAsync(app, cluster.Resource, Line, ct));
+    }
+
+    [Fact]
+    public async Task A_taken_port_fails_its_node_which_starts_once_the_port_is_free()
+    {
+        var ct = Limited();
+        await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
+        var cluster = builder.AddRocketMQ("rocketmq").Resource;
+        var port = cluster.Topology!.Brokers.Single().ListenPort;
+        using (var holder = new TcpListener(IPAddress.Loopback, port))
+        {
+            holder.Start();
+            await using var app = await StartAsync(builder, ct);
+            await app.ResourceNotifications.WaitForResourceAsync("broker-a", KnownResourceStates.FailedToStart, ct);
+            await app.ResourceNotifications.WaitForResourceAsync(Neighbour, KnownResourceStates.Running, ct);
+            await app.ResourceNotifications.WaitForResourceHealthyAsync("namesrv-1", ct);
+            // macOS doesn't tell which process holds a port.
+            var holding = OperatingSystem.IsMacOS() ? "" : $"is held by process {Environment.ProcessId} (";
+            var reason = string.Create(CultureInfo.InvariantCulture, $"port {port} (listenPort of broker-a) {holding}");
+            await LogAsync(app, cluster, "broker-a can't start: " + reason, ct);
+
+            holder.Stop();
+            var started = await app.ResourceCommands.ExecuteCommandAsync("broker-a", KnownResourceCommands.StartCommand, ct);
+            Assert.True(started.Success, started.Message);
+            await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
+        }
+    }
+
+    [Fact]
+    public async Task A_service_that_waits_for_the_cluster_finds_the_proxy()
+    {
+        var ct = Limited();
+        await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false");
+        var cluster = builder.AddRocketMQ("rocketmq");
+        // Like the official clients, it doesn't try again.
+        builder.AddExecutable("client", TestProgram.Command, ".", TestProgram.Arguments("connect", "ROCKETMQ_PROXYENDPOINT"))
+            .WithReference(cluster)
+            .WaitFor(cluster);
+        await using var app = await StartAsync(builder, ct);
+
+        var end = await app.ResourceNotifications.WaitForResourceAsync(
+            "client",
+            static e => KnownResourceStates.TerminalStates.Contains(e.Snapshot.State?.Text),
+            ct
+        );
+        Assert.Equal(0, end.Snapshot.ExitCode);
+    }
+
+    [Fact]
+    public async Task Two_clusters_in_one_application_get_ready()
+    {
+        var ct = Limited();
+        await using var builder = Application("--topology", "single", "--console", "false");
+        builder.AddRocketMQ("orders");
+        builder.AddRocketMQ("audit");
+        await using var app = await StartAsync(builder, ct);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("orders", ct);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("audit", ct);
+        var (orders, audit) = (await app.GetConnectionStringAsync("orders", ct), await app.GetConnectionStringAsync("audit", ct));
+        await RoundTrip.SendToEachMasterAsync(orders!, "order", ct);
+        await RoundTrip.SendToEachMasterAsync(audit!, "entry", ct);
+        Assert.Equal(["order"], await RoundTrip.ReadAllAsync(orders!, ct));
+        Assert.Equal(["entry"], await RoundTrip.ReadAllAsync(audit!, ct));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_kept_data_a_stopping_service_still_reaches_the_broker(bool anotherStillWaits)
+    {
+        var ct = Limited();
+        using var folder = new TemporaryFolder();
+        await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
+        var cluster = builder.AddRocketMQ("rocketmq").WithDataPath(folder["data"]);
+        var arguments = TestProgram.Arguments("connect-at-stop", cluster.Resource.Topology!.Brokers[0].Address, folder.Path);
+        builder.AddExecutable("worker", TestProgram.Command, ".", arguments).WithReference(cluster).WaitFor(cluster);
+        var another = builder.AddExecutable("another", TestProgram.Command, ".", TestProgram.Arguments("sleep"));
+        if (anotherStillWaits) another.WaitForCompletion(builder.CreateResourceBuilder<ExecutableResource>(Neighbour));
+        await using var app = await builder.BuildAsync(ct);
+        var start = app.StartAsync(ct);
+        if (!anotherStillWaits) await start;
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("worker", ct);
+        await Eventually.TrueAsync("the worker to start", () => File.Exists(folder["started"]));
+
+        // Ctrl+C does this. Only a host that has started is then stopped, in a test twice.
+        app.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        if (anotherStillWaits) await Task.WhenAny(start);
+        else await Task.WhenAll(app.StopAsync(ct), app.StopAsync(ct));
+
+        Assert.True(File.Exists(folder["connected"]));
+    }
+
+    [Fact]
+    public async Task A_test_reaches_the_healthy_console_by_its_endpoint()
+    {
+        var ct = Limited();
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
+            ["--topology=single", "--port-offset=auto", "--proxy=false", "--console=true"], ct);
+        await using var app = await StartAsync(builder, ct);
+        var console = await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq-console", ct);
+
+        using var http = app.CreateHttpClient("rocketmq-console");
+
+        Assert.Equal("ok", await http.GetStringAsync(new Uri("/health", UriKind.Relative), ct));
+        Assert.Equal($"http://127.0.0.1:{http.BaseAddress!.Port}", Assert.Single(console.Snapshot.Urls).Url.TrimEnd('/'));
+    }
+
+    private static IDistributedApplicationTestingBuilder Application(params string[] args)
+    {
+        var builder = DistributedApplicationTestingBuilder.Create(args);
+        builder.AddExecutable(Neighbour, TestProgram.Command, ".", TestProgram.Arguments("sleep"));
+        return builder;
+    }
+
+    private static async Task<DistributedApplication> StartAsync(IDistributedApplicationTestingBuilder builder, CancellationToken ct)
+    {
+        var app = await builder.BuildAsync(ct);
+        await app.StartAsync(ct);
+        return app;
+    }
+
+    /// <summary>What a resource's log holds once a line begins with a text, without the times before the lines.</summary>
+    private static async Task<IReadOnlyList<string>> LogAsync(
+        DistributedApplication app,
+        IResource resource,
+        string text,
+        CancellationToken ct
+    )
+    {
+        var lines = new List<string>();
+        await foreach (var batch in app.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(resource).WithCancellation(ct))
+        {
+            lines.AddRange(batch.Select(static l => l.Content[(l.Content.IndexOf(' ', StringComparison.Ordinal) + 1)..]));
+            if (lines.Exists(l => l.StartsWith(text, StringComparison.Ordinal))) break;
+        }
+
+        return lines;
+    }
+
+    private static CancellationToken Limited()
+    {
+        var source = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        source.CancelAfter(Limit);
+        return source.Token;
+    }
+}

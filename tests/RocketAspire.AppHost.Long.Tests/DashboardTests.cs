@@ -1,0 +1,100 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.AppHost.Long.Tests;
+
+/// <summary>What resources show and get while a cluster runs, on Aspire's own control plane.</summary>
+public sealed class DashboardTests : IDisposable
+{
+    private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
+        TestContext.Current.CancellationToken
+    );
+
+    public DashboardTests() => _limit.CancelAfter(TimeSpan.FromMinutes(2));
+
+    public void Dispose() => _limit.Dispose();
+
+    [Fact]
+    public async Task A_broker_shows_its_role_and_whether_it_was_isolated_paused_or_killed()
+    {
+        await using var builder = DistributedApplicationTestingBuilder.Create("--port-offset", "auto", "--console", "false", "--proxy", "false");
+        builder.AddRocketMQ("rocketmq").WithNameServers(1).WithMasterSlave(1, 1, Replication.Async);
+        await using var app = await builder.BuildAsync(_limit.Token);
+        await app.StartAsync(_limit.Token);
+        await HealthyAsync();
+        await ShownAsync(KnownResourceStates.Running, null);
+
+        // A master that lacks only its slave still takes messages.
+        await RunAsync("isolate-from-broker-a-s");
+        Assert.True(app.ResourceNotifications.TryGetCurrentState("rocketmq", out var cluster));
+        Assert.Equal(HealthStatus.Degraded, cluster.Snapshot.HealthStatus);
+        Assert.Equal("broker-a", (await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", _limit.Token)).Name);
+        await RunAsync("heal");
+
+        await RunAsync("isolate");
+        await ShownAsync("Isolated", "isolated from its group; isolated from the name servers (Heal ends it)");
+        await RunAsync("heal");
+        await HealthyAsync();
+
+        await RunAsync("pause");
+        await ShownAsync("Paused", "paused: its connections stay open and fall silent (Resume ends it)");
+        await app.ResourceNotifications.WaitForResourceAsync(
+            "rocketmq",
+            static e => e.Snapshot.HealthReports.Any(static r =>
+                r.Description?.Contains("broker-a: paused", StringComparison.Ordinal) is true),
+            _limit.Token
+        );
+        await RunAsync("resume");
+        await HealthyAsync();
+
+        await RunAsync("kill");
+        await ShownAsync(KnownResourceStates.Exited, "killed by the command Kill");
+        await RunAsync(KnownResourceCommands.StartCommand);
+        await HealthyAsync();
+        await ShownAsync(KnownResourceStates.Running, null);
+
+        Task HealthyAsync() => Task.WhenAll(
+            ((string[])["broker-a", "rocketmq"]).Select(name => app.ResourceNotifications.WaitForResourceHealthyAsync(name, _limit.Token))
+        );
+
+        async Task RunAsync(string command)
+        {
+            var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, _limit.Token);
+            Assert.True(result.Success, result.Message);
+        }
+
+        Task ShownAsync(string state, string? fault) => app.ResourceNotifications.WaitForResourceAsync(
+            "broker-a",
+            e => e.Snapshot.State?.Text == state && Property(e, "rocketmq.fault") == fault && Property(e, "rocketmq.role") == "ASYNC_MASTER",
+            _limit.Token
+        );
+    }
+
+    [Fact]
+    public async Task A_service_in_any_language_finds_the_addresses_in_its_environment()
+    {
+        using var folder = new TemporaryFolder();
+        await using var builder = DistributedApplicationTestingBuilder.Create("--topology", "single", "--port-offset", "auto");
+        var cluster = builder.AddRocketMQ("rocketmq");
+        // It doesn't wait for the cluster, whose proxy starts much later.
+        builder.AddExecutable("service", TestProgram.Command, ".", TestProgram.Arguments("variables", "ROCKETMQ_", folder["env"]))
+            .WithReference(cluster);
+        await using var app = await builder.BuildAsync(_limit.Token);
+        await app.StartAsync(_limit.Token);
+        await Eventually.TrueAsync("the service to write what it got", () => File.Exists(folder["env"]));
+        var topology = cluster.Resource.Topology!;
+        Assert.Equal(
+            [
+                "ROCKETMQ_HOST=127.0.0.1",
+                "ROCKETMQ_NAMESERVERS=" + topology.NameServerList,
+                FormattableString.Invariant($"ROCKETMQ_PORT={topology.NameServers[0].Port}"),
+                "ROCKETMQ_PROXYENDPOINT=" + topology.Proxy!.Address,
+            ],
+            await File.ReadAllLinesAsync(folder["env"], _limit.Token)
+        );
+    }
+
+    private static string? Property(ResourceEvent e, string name) =>
+        e.Snapshot.Properties.FirstOrDefault(p => p.Name == name)?.Value as string;
+}

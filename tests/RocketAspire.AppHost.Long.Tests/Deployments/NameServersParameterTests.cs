@@ -1,0 +1,95 @@
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Tests.Publishing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.AppHost.Long.Tests.Deployments;
+
+/// <summary>The parameter that tells a published application its cluster.</summary>
+public sealed class NameServersParameterTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("compose", "", "namesrv-1:9876;namesrv-2:9877", "for services on its network rocketmq_default")]
+    [InlineData("compose", "--host 192.0.2.7", "192.0.2.7:9876;192.0.2.7:9877", "published with the application.")]
+    [InlineData("kubernetes", "", "namesrv-0.namesrv.rocketmq:9876;namesrv-1.namesrv.rocketmq:9876", "in the namespace rocketmq")]
+    [InlineData("other", "--hosts 10.0.0.1,10.0.0.2", "10.0.0.1:9876;10.0.0.2:9876", "published with the application.")]
+    [InlineData("kubernetes", "--publish compose", null, "")]
+    [InlineData("other", "", null, "")]
+    [InlineData("none", "", null, "")]
+    public async Task Its_default_is_the_published_cluster_where_the_application_reaches_it(
+        string environment,
+        string args,
+        string? expected,
+        string condition
+    )
+    {
+        var parameter = await PublishAsync(args, builder =>
+        {
+            var cluster = builder.AddRocketMQ("rocketmq");
+            if (EnvironmentOf(environment) is { } resource) builder.AddResource(resource);
+            return cluster;
+        });
+        Assert.Equal(expected, parameter.Default?.GetDefaultValue());
+        Assert.StartsWith("Name servers of the RocketMQ cluster that the application", parameter.Description, StringComparison.Ordinal);
+        Assert.Contains(condition, parameter.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Calls_after_the_cluster_was_added_count()
+    {
+        var parameter = await PublishAsync("", builder =>
+        {
+            builder.AddResource(new DockerComposeEnvironmentResource());
+            return builder.AddRocketMQ("rocketmq").WithNameServers(1);
+        });
+        Assert.Equal("namesrv-1:9876", parameter.Default?.GetDefaultValue());
+    }
+
+    [Fact]
+    public async Task Names_that_two_clusters_have_are_no_default()
+    {
+        var parameter = await PublishAsync("", builder =>
+        {
+            builder.AddResource(new DockerComposeEnvironmentResource());
+            builder.AddRocketMQ("other");
+            return builder.AddRocketMQ("rocketmq");
+        });
+        Assert.Null(parameter.Default);
+    }
+
+    [Fact]
+    public async Task A_value_of_the_users_wins()
+    {
+        var parameter = await PublishAsync("--Parameters:rocketmq-name-servers=10.9.9.9:9876", builder =>
+        {
+            builder.AddResource(new DockerComposeEnvironmentResource());
+            return builder.AddRocketMQ("rocketmq");
+        });
+        Assert.Equal("10.9.9.9:9876", await parameter.GetValueAsync(TestContext.Current.CancellationToken));
+    }
+
+    private static IResource? EnvironmentOf(string kind) => kind switch
+    {
+        "compose" => new DockerComposeEnvironmentResource(),
+        "kubernetes" => new KubernetesEnvironmentResource(),
+        "other" => new AzureContainerAppEnvironmentResource(),
+        _ => null,
+    };
+
+    private async Task<ParameterResource> PublishAsync(
+        string args,
+        Func<IDistributedApplicationBuilder, IResourceBuilder<RocketMQClusterResource>> compose
+    )
+    {
+        ParameterResource? parameter = null;
+        await Pipeline.RunAsync(_folder.Path, "publish", args.Split(' ', StringSplitOptions.RemoveEmptyEntries), builder =>
+        {
+            var cluster = compose(builder);
+            parameter = Assert.IsType<ParameterResource>(Assert.Single(cluster.Resource.ConnectionStringExpression.ValueProviders));
+        });
+        return parameter!;
+    }
+}

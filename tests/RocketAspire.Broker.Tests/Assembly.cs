@@ -1,0 +1,8 @@
+using RocketAspire.TestSupport;
+using Xunit.Sdk;
+using Xunit.v3;
+
+[assembly: AssemblyFixture(typeof(TestClocks))]
+
+// Most tests wait for their clocks, and all clocks run fast at the same moments.
+[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 8)]

@@ -1,0 +1,62 @@
+using System.Net;
+using RocketAspire.Client;
+using RocketAspire.Operations.Lag;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.Consoles;
+using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
+
+namespace RocketAspire.Console.Long.Tests;
+
+/// <summary>Why a consumer group lags.</summary>
+public sealed class LagPageTests
+{
+    private static readonly DateTimeOffset Now = new(2026, 1, 31, 12, 0, 0, TimeSpan.Zero);
+    private static readonly ConsumerConnections Connected = new() { Connections = [new("a", "127.0.0.1:5", "JAVA", 409)] };
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_page_of_a_group_shows_who_holds_each_queue_and_why_the_group_lags()
+    {
+        await using var data = await SampleData.StartAsync();
+        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
+        using var end = new CancellationTokenSource();
+        var waiting = 0;
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            data.Cluster.Consumer(SampleData.Topic, "hanging") with { ConsumeFromWhere = ConsumeFromWhere.FirstOffset, Concurrency = 1 },
+            async (_, stop) =>
+            {
+                Interlocked.Increment(ref waiting);
+                using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, end.Token);
+                await Task.Delay(Timeout.Infinite, both.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
+                return ConsumeResult.Success;
+            },
+            Ct
+        );
+        await Eventually.TrueAsync("the handler hangs", () => Volatile.Read(ref waiting) > 0);
+
+        var page = "";
+        await Eventually.TrueAsync("the page shows the holder and a cause", async () =>
+        {
+            page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/consumers/hanging", Ct));
+            return page.Contains("id=\"lag-cause\"", StringComparison.Ordinal)
+                && page.Contains("the group consumes messages soon after they arrive", StringComparison.Ordinal);
+        });
+        var holder = (await data.Cluster.Admin.Groups.GetConnectionsAsync("hanging", Ct))!.Connections.Single().ClientId;
+        Assert.Contains(holder, page, StringComparison.Ordinal);
+        Assert.Contains("The first message that the group has not consumed", page, StringComparison.Ordinal);
+        Assert.Contains("No broker knows a group of this name.", await console.Http.GetStringAsync("/consumers/nobody", Ct), StringComparison.Ordinal);
+        await end.CancelAsync();
+    }
+
+    private static GroupLag Lag(params QueueLag[] queues) =>
+        new() { At = Now, Clients = Connected, Queues = queues, Members = [new("a", new() { Queues = [new(queues[0].Queue, new())] })] };
+
+    private static QueueLag Queue(long stored, long consumed, string? holder, int id = 0) =>
+        new(new WireQueue("orders", "broker-a", id), new(stored, consumed, Now.AddMinutes(-9).ToUnixTimeMilliseconds()))
+        {
+            WaitsSince = Now.AddMinutes(-9),
+            Holders = holder is null ? [] : [holder],
+        };
+}

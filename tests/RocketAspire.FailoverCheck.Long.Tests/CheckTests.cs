@@ -1,0 +1,71 @@
+using RocketAspire.AppHost.Tests;
+using RocketAspire.FailoverCheck.Service;
+using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.FailoverCheck.Long.Tests;
+
+/// <summary>Refusals, options and second calls of <c>AssertSurvivesFailoverAsync</c>.</summary>
+public sealed class CheckTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Kept_data_is_refused_before_an_order_is_placed()
+    {
+        using var folder = new TemporaryFolder();
+        await using var shop = await Shops.StartAsync(Design.Answers503, "single", "--data-path", folder.Path);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.CheckAsync());
+
+        Assert.Contains("--temporary-data=true", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cancelled_call_leaves_the_application_running_and_a_second_one_passes()
+    {
+        await using var shop = await Shops.StartAsync(Design.Outbox, "2m-2s-sync");
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        await Assert.ThrowsAsync<ArgumentException>(() => shop.CheckAsync(new() { SparedServices = ["wroker"] }));
+
+        var first = shop.RocketMQ.AssertSurvivesFailoverAsync(CancelInOutageAsync, shop.CountAsync, cancellationToken: cancel.Token);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => shop.CheckAsync());
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+
+        await shop.AssertRunsAsync(id: 1);
+        var report = await shop.CheckAsync(new() { SparedServices = ["worker"] });
+        Assert.Equal(FailoverRounds.All, report.Rounds);
+        Assert.Contains(report.Notes, static note => note.StartsWith("worker didn't crash", StringComparison.Ordinal));
+
+        async Task<bool> CancelInOutageAsync(int id, CancellationToken token)
+        {
+            if (shop.HasEnded("broker-a")) await cancel.CancelAsync();
+            return await shop.PlaceAsync(id, token);
+        }
+    }
+
+    [Theory]
+    [InlineData(Design.WorkerRestartsSlowly)]
+    [InlineData(Design.ApiRestartsSlowly)]
+    public async Task A_service_that_restarts_slowly_passes(Design design)
+    {
+        await using var shop = await Shops.StartAsync(design, "single");
+
+        var report = await shop.CheckAsync(new() { Rounds = FailoverRounds.Outage, EffectTimeout = TimeSpan.FromSeconds(80) });
+
+        Assert.Equal(FailoverRounds.Healthy | FailoverRounds.Outage, report.Rounds);
+    }
+
+    [Fact]
+    public async Task Dead_letters_are_told_from_lost_orders()
+    {
+        await using var shop = await Shops.StartAsync(Design.GivesUp, Shops.SyncPair);
+        await shop.CheckAsync(new() { Rounds = FailoverRounds.None });
+
+        var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(
+            () => shop.CheckAsync(ShopApplication.ExpectingLoss(FailoverRounds.Outage)));
+
+        Assert.True(failure.Cause == FailoverCause.DeadLetters, failure.Message);
+        Assert.Contains("the order is too old", failure.Message, StringComparison.Ordinal);
+    }
+}

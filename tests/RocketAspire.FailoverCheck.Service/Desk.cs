@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Threading.Channels;
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client;
+
+namespace RocketAspire.FailoverCheck.Service;
+
+internal sealed record Chosen(Design Design);
+
+/// <summary>The API's ways to send an order. An order is accepted when <see cref="PlaceAsync"/> doesn't throw.</summary>
+internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : BackgroundService
+{
+    private readonly Channel<RocketMQMessage> _waiting = Channel.CreateUnbounded<RocketMQMessage>();
+
+    public async Task PlaceAsync(Order order, ShopDb db)
+    {
+        var message = RocketMQMessage.Of("Orders", order);
+        switch (chosen.Design)
+        {
+            case Design.Outbox:
+                db.Publish(message);
+                await db.SaveChangesAsync();
+                break;
+            case Design.Ordered:
+                await producer.SendAsync(message with { ShardingKey = order.Id.ToString(CultureInfo.InvariantCulture) });
+                break;
+            case Design.SwallowsFailedSend:
+                await producer.TrySendAsync(message, attempts: 1);
+                break;
+            case Design.SendsWithoutAwaiting:
+                _ = producer.SendAsync(message).AsTask();
+                break;
+            case Design.SendsOneWay:
+                await producer.SendOnewayAsync(message);
+                break;
+            case Design.BackgroundSenderDies or Design.QueuesInMemory:
+                _waiting.Writer.TryWrite(message);
+                break;
+            default:
+                await producer.SendAsync(message);
+                break;
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await foreach (var message in _waiting.Reader.ReadAllAsync(stoppingToken))
+        {
+            var isSent = await producer.TrySendAsync(message, attempts: chosen.Design == Design.QueuesInMemory ? 3 : 1);
+            if (!isSent && chosen.Design == Design.BackgroundSenderDies) return;
+        }
+    }
+}
+
+internal static class CarelessSends
+{
+    public static async Task<bool> TrySendAsync(this IRocketMQProducer producer, RocketMQMessage message, int attempts)
+    {
+        try
+        {
+            await producer.SendAsync(message);
+            return true;
+        }
+        catch (RocketMQException)
+        {
+            return attempts > 1 && await producer.TrySendAsync(message, attempts - 1);
+        }
+    }
+}

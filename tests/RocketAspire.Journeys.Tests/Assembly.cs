@@ -1,0 +1,5 @@
+using Xunit.Sdk;
+using Xunit.v3;
+
+// Each journey starts processes, and gets the machine for itself.
+[assembly: Parallelization(Mode = ParallelMode.None)]

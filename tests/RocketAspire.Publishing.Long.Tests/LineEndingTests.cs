@@ -1,0 +1,34 @@
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Long.Tests;
+
+/// <summary>A published folder in a repository.</summary>
+public sealed class LineEndingTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("compose")]
+    [InlineData("kubernetes")]
+    [InlineData("hosts", "--hosts", "10.0.0.1,10.0.0.2")]
+    public async Task A_checkout_with_the_settings_of_Windows_changes_no_file(params string[] kind)
+    {
+        Programs.Need("git", "it checks the files out");
+        Published.To(_folder["repository/out"], ["--publish", .. kind]);
+        await File.WriteAllTextAsync(_folder["repository/own.txt"], "own\n", TestContext.Current.CancellationToken);
+        await GitAsync("init");
+        await GitAsync("add", ".");
+        await GitAsync("checkout-index", "--all", "--prefix=../checkout/");
+        Assert.Equal(Published.Files(_folder["repository/out"]), Published.Files(_folder["checkout/out"]));
+        Assert.Contains(("own.txt", "own\r\n"), Published.Files(_folder["checkout"]));
+    }
+
+    private async Task GitAsync(params string[] args)
+    {
+        var (code, output) = await Programs.RunAsync(
+            _folder["repository"], null, "git", ["-c", "core.autocrlf=true", "-c", "core.safecrlf=false", .. args]);
+        Assert.True(code == 0, output);
+    }
+}

@@ -1,0 +1,122 @@
+using RocketAspire.Publishing.Tests.Renewal;
+using RocketAspire.TestSupport;
+using YamlDotNet.RepresentationModel;
+
+namespace RocketAspire.Publishing.Long.Tests;
+
+/// <summary>Runs the start scripts of a cluster with <c>--offsets-repair true</c> on <see cref="StandInJars"/>.</summary>
+public sealed class OffsetsRepairTests(StandInJars jars) : IClassFixture<StandInJars>, IDisposable
+{
+    private const string Scripts = "my cluster";
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly Dictionary<string, string> _environment = new() { ["POD_IP"] = "127.0.0.1", ["JAVA_HOME"] = "" };
+
+    private string Json => _environment["ROCKETMQ_HOME"] + "/lib/fastjson2-2.0.59.jar";
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("compose")]
+    [InlineData("kubernetes")]
+    public async Task A_container_writes_only_to_its_home_and_each_start_reports_its_own_outcome(string kind)
+    {
+        await PrepareAsync(kind, "rocket mq");
+        var (mounted, release) = (Published.Files(_folder[Scripts]), Published.Files(_folder["rocket mq"]));
+
+        AssertStarted("applied", await RunContainerAsync());
+        Assert.Equal(mounted, Published.Files(_folder[Scripts]));
+        Assert.Equal(release, Published.Files(_folder["rocket mq"]));
+
+        File.Copy(_folder["rocket mq/lib/rocketmq-broker-5.5.0.jar"], Json, overwrite: true);
+        var restart = await RunContainerAsync();
+        AssertStarted("failed", restart);
+        Assert.Contains("OffsetsFix.java:1", restart.Output);
+    }
+
+    [Theory]
+    [InlineData("no javac", "failed", "there is no javac; use a JDK")]
+    [InlineData("throws", "failed", "no mix-ins")]
+    [InlineData("halts", "failed", "the offsets repair failed")]
+    [InlineData("no folder", "failed", "mkdir")]
+    [InlineData("blank", "failed", "a path with a blank")]
+    [InlineData("other jar", "skipped", "only for RocketMQ 5.5.0 with fastjson2 2.0.59")]
+    public async Task A_broker_that_cannot_get_the_repair_starts_and_says_why(string fault, string state, string reason)
+    {
+        await PrepareAsync("compose");
+        _environment["FAULT"] = fault;
+        if (fault == "no javac") await HideJavacAsync();
+        if (fault == "no folder") File.WriteAllText(_folder["home/offsets-repair"], "");
+        if (fault == "blank") _environment["HOME"] = Directory.CreateDirectory(_folder["my home"]).FullName;
+        if (fault == "other jar") File.Move(Json, Json.Replace("2.0.59", "2.0.63", StringComparison.Ordinal));
+
+        var run = await RunContainerAsync();
+
+        AssertStarted(state, run);
+        Assert.Contains(reason, run.Output);
+    }
+
+    [Fact]
+    public async Task Two_brokers_of_a_host_get_the_repair_at_once_and_restart_with_and_without_it()
+    {
+        await PrepareAsync("hosts");
+        _environment["PREFIX"] = _folder["root"];
+        Assert.Equal(0, (await Programs.RunAsync(_folder[Scripts + "/10.0.0.1"], _environment, "sh", "install.sh")).Code);
+
+        Assert.All(await Task.WhenAll(RunAsync("broker-a"), RunAsync("broker-b-s")), static run => AssertStarted("applied", run));
+        AssertStarted("applied", await RunAsync("broker-a"));
+        await HideJavacAsync();
+        AssertStarted("failed", await RunAsync("broker-a"));
+
+        Task<(int, string)> RunAsync(string node) => Programs.RunAsync(_folder["root"], _environment,
+            "sh", "usr/local/lib/rocketmq/run-node.sh", "mqbroker", _folder[$"root/etc/rocketmq/{node}.properties"]);
+    }
+
+    [Theory]
+    [InlineData("compose", "run-node.sh")]
+    [InlineData("hosts", "10.0.0.1/run-node.sh")]
+    public async Task The_scripts_are_clean(string kind, string script)
+    {
+        Programs.Need("shellcheck", "scripts aren't checked");
+        Publish(kind);
+        Assert.Equal((0, ""), await Programs.RunAsync(_folder[Scripts], null, "shellcheck", script));
+    }
+
+    private static void AssertStarted(string state, (int Code, string Output) run)
+    {
+        Assert.True(run.Code == 0, run.Output);
+        var lines = run.Output.Split('\n');
+        Assert.Equal(["offsetsRepairState=" + state], lines.Where(static l => l.StartsWith("offsetsRepair", StringComparison.Ordinal)));
+        Assert.Equal(
+            state == "applied" ? ["repaired ConsumerOffsetManager", "repaired LmqConsumerOffsetManager"] : [],
+            lines.Where(static line => line.StartsWith("repaired ", StringComparison.Ordinal)));
+    }
+
+    private void Publish(string kind) =>
+        new PlanPublisher(_folder[Scripts], kind).Publish(PlanPublisher.Usual, "offsets-repair=true", "heap=-Xmx256m");
+
+    private async Task PrepareAsync(string kind, string release = "rocketmq")
+    {
+        await jars.InstallAsync(_folder[release]);
+        _environment["ROCKETMQ_HOME"] = _folder[release];
+        _environment["HOME"] = Directory.CreateDirectory(_folder["home"]).FullName;
+        Publish(kind);
+        File.WriteAllText(_folder[Scripts + "/broker.conf"], $"storePathRootDir={_folder["store"]}\n");
+        if (kind != "kubernetes") return;
+        var yaml = new YamlStream();
+        yaml.Load(new StringReader(File.ReadAllText(_folder[Scripts + "/rocketmq-scripts.yaml"])));
+        foreach (var (name, text) in (YamlMappingNode)yaml.Documents[0].RootNode["data"])
+            File.WriteAllText(_folder[$"{Scripts}/{name}"], text.ToString());
+    }
+
+    private Task<(int Code, string Output)> RunContainerAsync() => Programs.RunAsync(
+        _folder[Scripts], _environment, "sh", _folder[Scripts + "/run-node.sh"], "mqbroker", "-c", _folder[Scripts + "/broker.conf"]);
+
+    private async Task HideJavacAsync()
+    {
+        const string Needed = "base64 cat dirname env grep java ls mkdir printf rm sed setsid sh sleep tail tee";
+        var bin = Directory.CreateDirectory(_folder["bin"]).FullName;
+        Assert.Equal((0, ""), await Programs.RunAsync(bin, null, "bash", "-c", $"ln -s $(type -P {Needed}) ."));
+        _environment["PATH"] = bin;
+    }
+}

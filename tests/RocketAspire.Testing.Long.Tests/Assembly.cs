@@ -1,0 +1,5 @@
+using Xunit.Sdk;
+using Xunit.v3;
+
+// Only in this mode can a test or a class ask to run alone.
+[assembly: Parallelization(Mode = ParallelMode.All)]
