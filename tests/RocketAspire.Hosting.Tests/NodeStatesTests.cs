@@ -162,6 +162,25 @@ public sealed class NodeStatesTests
     }
 
     [Fact]
+    public void A_cluster_is_first_ready_with_its_topics_and_a_later_outage_only_degrades_it() => TestModel.Model([], cluster =>
+    {
+        cluster.AddTopic("orders");
+        var (nodes, states, readiness) = (cluster.Resource.Nodes, cluster.Resource.NodeStates, ClusterReadiness.Of(cluster.Resource));
+        foreach (var node in nodes) states.NoteReport(node, new(NodePhase.Running, First));
+        foreach (var node in nodes) states.NoteProbe(node, node.State.ProbeRound, new(null));
+        readiness.NoteDeclarations("topic orders is missing on broker-b");
+        Assert.Equal((HealthStatus.Unhealthy, "topic orders is missing on broker-b"), Read(readiness.Health()));
+        Assert.False(readiness.WasReadyWithDeclarations);
+
+        readiness.NoteDeclarations(awaited: null);
+        Assert.Equal(HealthStatus.Healthy, readiness.Health().Status);
+        states.NotePaused(nodes.Single(static node => node.Name == "broker-b"), First);
+
+        Assert.Equal(HealthStatus.Degraded, readiness.Health().Status);
+        Assert.True(readiness.WasReadyWithDeclarations);
+    });
+
+    [Fact]
     public void A_second_cluster_keeps_its_own_states() => TestModel.Model([], cluster =>
     {
         var other = cluster.ApplicationBuilder.AddRocketMQ("other").Resource;

@@ -148,8 +148,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         _uneven = DeclaredFigures.UnevenOf([.. _runs.Values.Select(static run => run.Read)]);
         if (masters.Count == 0) return;
         Tell(masters);
-        var hasAllGroups = masters.Count == cluster.Topology?.Brokers.DistinctBy(static broker => broker.BrokerName).Count();
-        if (readiness.AwaitsDeclarations && hasAllGroups) readiness.NoteDeclarations(FirstAwaited(masters));
+        if (readiness.AwaitsDeclarations && readiness.AreOfAllGroups(masters)) readiness.NoteDeclarations(FirstAwaited(masters));
     }
 
     /// <summary>What only a user can correct has had its warning, and holds up only the services that wait for it.</summary>

@@ -63,15 +63,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     /// <summary>Whether clients find a broker that takes messages.</summary>
     public bool CanStore => Masters.Any() && (_existing is not null || NameServers.Any());
 
-    public bool HasAllMasters
-    {
-        get
-        {
-            if (_existing is not null) return IsReady;
-            var groups = _cluster.Topology?.Brokers.DistinctBy(static broker => broker.BrokerName).Count();
-            return Masters.Count() == groups;
-        }
-    }
+    public bool HasAllMasters => _existing is null ? AreOfAllGroups(Masters) : IsReady;
 
     /// <summary>The addresses of the name servers that answer.</summary>
     public IEnumerable<string> NameServers =>
@@ -94,6 +86,9 @@ internal sealed class ClusterReadiness : IResourceAnnotation
 
         return replica.State.WentOrCameAt > lastLoss;
     }
+
+    public bool AreOfAllGroups(IEnumerable<LiveMaster> masters) =>
+        masters.Count() == _cluster.Topology?.Brokers.DistinctBy(static broker => broker.BrokerName).Count();
 
     /// <summary>Call it when the nodes are known.</summary>
     public void AddHealthChecks(HealthCheckServiceOptions options)
