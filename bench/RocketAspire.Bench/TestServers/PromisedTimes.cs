@@ -52,8 +52,9 @@ internal static class PromisedTimes
         await server.CreateTopicAsync(Topic, Queues);
         await using var producer = await StartProducerAsync(server);
         await SendToEachQueueAsync();
-        await server.Brokers.First(static broker => broker.IsMaster).KillAsync();
+        // The others may have elected a leader before the kill returns.
         var killed = Stopwatch.GetTimestamp();
+        await server.Brokers.First(static broker => broker.IsMaster).KillAsync();
         await SendToEachQueueAsync();
         return Stopwatch.GetElapsedTime(killed);
 
