@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
@@ -86,7 +87,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
         _journal.Add($"{step}");
         return step switch
         {
-            GroupStep.Wait wait => Task.Delay(wait.DurationMs),
+            GroupStep.Wait wait => TestClock.DelayAsync(TimeSpan.FromMilliseconds(wait.DurationMs)),
             GroupStep.StartMember => StartMemberAsync(),
             GroupStep.StopMember stop => StopMemberAsync(Running[stop.Index]),
             GroupStep.BeginOutage begin => BeginOutageAsync(begin),
@@ -105,7 +106,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
         _members.Add(member);
         if (!hasOffsets) NoteNoOffsets(_plan.Brokers.Where(broker => _cluster.Find(broker)!.IsRunning));
         await member.StartAsync(_cluster.Server, _plan);
-        if (_outage is not null) await Task.WhenAny(member.Joining, Task.Delay(JoinTimeInOutage));
+        if (_outage is not null) await Task.WhenAny(member.Joining, TestClock.DelayAsync(JoinTimeInOutage));
         else await Patiently.WaitAsync($"{member.Name} joins", () => member.Joining.IsCompleted);
     }
 
@@ -165,7 +166,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
         var stored = await _cluster.Server.GetMessagesAsync(GroupCluster.Topic);
         var verdict = new GroupVerdict(_plan, _members, [.. stored.Select(_ledger.Find)], _unknown);
         var deadline = _journal.Now + LateDeliveryTime;
-        while (verdict.Skips().Count > 0 && _journal.Now < deadline) await Task.Delay(MarkerInterval);
+        while (verdict.Skips().Count > 0 && _journal.Now < deadline) await TestClock.DelayAsync(MarkerInterval);
 
         var hasLostTail = _hasShorterQueue || verdict.Count().ReceivedAndLost > 0;
         List<string> problems = [.. verdict.Skips(), .. hasLostTail ? [] : verdict.Surplus(_ledger, _outagesAt)];
@@ -185,7 +186,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
             if (_journal.Now - since > Patiently.Limit)
                 throw new TimeoutException($"the group doesn't receive new messages of {string.Join(", ", unread)}");
             await SendToAsync(unread);
-            await Task.Delay(MarkerInterval);
+            await TestClock.DelayAsync(MarkerInterval);
         }
 
         bool IsRead(MessageQueue queue) => _plan.Mode == GroupMode.Broadcast

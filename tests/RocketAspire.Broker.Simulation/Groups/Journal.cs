@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
@@ -8,13 +8,14 @@ internal sealed class Journal
 {
     private const int LongestLine = 300;
 
-    private readonly long _began = Stopwatch.GetTimestamp();
+    private readonly TimeProvider _clock = TestClock.Current;
+    private readonly long _began = TestClock.Current.GetTimestamp();
     private readonly List<string> _lines = [];
 
     // What was logged since the last line of the episode itself. A node repeats its complaint for as long as a fault lasts.
     private readonly HashSet<string> _told = [];
 
-    public TimeSpan Now => Stopwatch.GetElapsedTime(_began);
+    public TimeSpan Now => _clock.GetElapsedTime(_began);
 
     public void Add(string line)
     {

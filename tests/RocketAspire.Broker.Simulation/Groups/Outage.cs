@@ -1,4 +1,5 @@
 using RocketAspire.Testing;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
@@ -25,7 +26,7 @@ internal sealed class Outage(GroupCluster cluster, string broker, OutageKind kin
         {
             // The slave's log stands still, while its offsets follow the master's.
             _slave!.Disk.IsFull = true;
-            await Task.Delay(Lag);
+            await TestClock.DelayAsync(Lag);
         }
 
         EndsBefore = await cluster.EndsAsync(_master);

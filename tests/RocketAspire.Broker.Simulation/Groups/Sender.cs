@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
@@ -70,7 +71,7 @@ internal sealed class Sender(RocketMQProducer producer, Ledger ledger, GroupPlan
         while (!stopping.IsCancellationRequested)
         {
             sends.Add(SendNextAsync(stopping));
-            await Task.Delay(Interval, CancellationToken.None);
+            await TestClock.DelayAsync(Interval);
         }
 
         await Task.WhenAll(sends);
