@@ -61,11 +61,15 @@ public sealed class ApplicationTests
     }
 
     [Fact]
-    public async Task A_service_that_waits_for_the_cluster_finds_the_proxy()
+    public async Task Each_service_gets_the_addresses_and_one_that_waits_for_the_cluster_finds_the_proxy()
     {
         var ct = Limited();
+        using var folder = new TemporaryFolder();
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false");
         var cluster = builder.AddRocketMQ("rocketmq");
+        // It doesn't wait for the cluster, whose proxy starts much later.
+        builder.AddExecutable("early", TestProgram.Command, ".", TestProgram.Arguments("variables", "ROCKETMQ_", folder["env"]))
+            .WithReference(cluster);
         // Like the official clients, it doesn't try again.
         builder.AddExecutable("client", TestProgram.Command, ".", TestProgram.Arguments("connect", "ROCKETMQ_PROXYENDPOINT"))
             .WithReference(cluster)
@@ -78,6 +82,17 @@ public sealed class ApplicationTests
             ct
         );
         Assert.Equal(0, end.Snapshot.ExitCode);
+        await Eventually.TrueAsync("the early service to write what it got", () => File.Exists(folder["env"]));
+        var topology = cluster.Resource.Topology!;
+        Assert.Equal(
+            [
+                "ROCKETMQ_HOST=127.0.0.1",
+                "ROCKETMQ_NAMESERVERS=" + topology.NameServerList,
+                FormattableString.Invariant($"ROCKETMQ_PORT={topology.NameServers[0].Port}"),
+                "ROCKETMQ_PROXYENDPOINT=" + topology.Proxy!.Address,
+            ],
+            await File.ReadAllLinesAsync(folder["env"], ct)
+        );
     }
 
     [Fact]

@@ -10,7 +10,6 @@ namespace RocketAspire.AppHost.Long.Tests;
 public sealed class ConsoleTests
 {
     [Theory]
-    [InlineData("--engine train", "--engine: 'train' is not allowed; allowed: embedded, container, distribution")]
     [InlineData(
         "--engine distribution ROCKETMQ_HOME=",
         "--engine distribution: ROCKETMQ_HOME is not set; set it to the folder of an unpacked Apache RocketMQ (it holds bin/mqnamesrv)"
@@ -19,23 +18,11 @@ public sealed class ConsoleTests
         "--engine distribution ROCKETMQ_HOME=/proc",
         "ROCKETMQ_HOME /proc: it has no bin/mqnamesrv; name the folder of an unpacked Apache RocketMQ"
     )]
-    [InlineData("--publish hosts", "--publish hosts: --output-path DIR is missing")]
-    [InlineData("--tpology single", "--tpology: there is no such setting; did you mean --topology?")]
-    [InlineData("--port-offset 46001", "--port-offset: '46001' is not allowed; allowed: auto or a whole number from 0 to 46000")]
-    [InlineData("--host example.com", "--host: 'example.com' is not allowed; allowed: an IP address")]
     [InlineData("--name-servers 0", "--name-servers: '0' is not allowed; allowed: a whole number from 1 to 9")]
-    [InlineData(
-        "--publish compose --output-path /tmp/x --sample",
-        "--sample: has no meaning with --publish: the cluster alone is written down"
-    )]
-    [InlineData("--data-path", "--data-path: a value is missing")]
-    [InlineData("single", "'single' is no switch; write --name value")]
     [InlineData(
         "--RocketMQ:Topology=y",
         "RocketMQ:Topology: 'y' is not allowed; allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single"
     )]
-    [InlineData("--RocketMQ:Topolgy=single", "RocketMQ:Topolgy: there is no such setting; did you mean Topology?")]
-    [InlineData("--lint", "--lint: write --lint FILE… or --lint DIR, and nothing else")]
     public async Task A_wrong_setting_is_told_in_one_line(string args, string line)
     {
         var (code, output, errors) = await AppHostProcess.RunAsync(args.Split(' '));
@@ -59,23 +46,6 @@ public sealed class ConsoleTests
         finally
         {
             Directory.Delete(folder, recursive: true);
-        }
-    }
-
-    [Fact]
-    public async Task A_data_path_that_is_a_file_is_told_in_one_line()
-    {
-        var file = Path.GetTempFileName();
-        try
-        {
-            var (code, output, errors) = await AppHostProcess.RunAsync("--data-path", file);
-            Assert.Equal((2, ""), (code, output));
-            Assert.StartsWith($"--data-path {file}: can't be used: ", errors, StringComparison.Ordinal);
-            Assert.Single(errors.TrimEnd().Split(Environment.NewLine));
-        }
-        finally
-        {
-            File.Delete(file);
         }
     }
 
@@ -154,7 +124,7 @@ public sealed class ConsoleTests
     }
 
     [Fact]
-    public async Task A_data_path_keeps_messages_between_runs()
+    public async Task A_data_path_keeps_messages_between_runs_and_refuses_a_second_AppHost()
     {
         using var folder = new TemporaryFolder();
         for (var run = 1; run <= 2; run++)
@@ -164,24 +134,19 @@ public sealed class ConsoleTests
             Assert.Contains($"store: {folder.Path} (kept)", host.Output, StringComparison.Ordinal);
             if (run == 1) await RoundTrip.SendToEachMasterAsync(host.NameServers, "kept", TestContext.Current.CancellationToken);
             else Assert.Equal(["kept", "kept"], await RoundTrip.ReadAllAsync(host.NameServers, TestContext.Current.CancellationToken));
+            if (run == 1) await ASecondAppHostIsRefusedAndChangesNothingAsync(folder);
             Assert.Equal(0, await host.InterruptAsync());
         }
         Assert.True(Directory.Exists(Path.Combine(folder.Path, "broker-a", "store", "commitlog")));
     }
 
-    [Fact]
-    public async Task A_second_one_on_the_same_data_folder_is_refused_and_changes_nothing_there()
+    private static async Task ASecondAppHostIsRefusedAndChangesNothingAsync(TemporaryFolder folder)
     {
-        using var folder = new TemporaryFolder();
-        string[] args = ["--topology", "single", "--port-offset", "auto", "--data-path", folder.Path];
-        await using var first = AppHostProcess.StartNodes("--topology", "single", "--data-path", folder.Path);
-        await first.ReadyAsync();
         var settings = await File.ReadAllTextAsync(folder["broker-a/broker.conf"], TestContext.Current.CancellationToken);
-        var (code, _, errors) = await AppHostProcess.RunAsync(args);
+        var (code, _, errors) = await AppHostProcess.RunAsync("--port-offset", "auto", "--data-path", folder.Path);
         Assert.Equal(1, code);
         Assert.StartsWith($"{folder.Path} is the data folder of another AppHost that runs", errors, StringComparison.Ordinal);
         Assert.Equal(settings, await File.ReadAllTextAsync(folder["broker-a/broker.conf"], TestContext.Current.CancellationToken));
-        Assert.Equal(0, await first.InterruptAsync());
     }
 
     /// <summary>

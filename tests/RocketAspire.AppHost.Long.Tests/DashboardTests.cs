@@ -1,10 +1,9 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Hosting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>What resources show and get while a cluster runs, on Aspire's own control plane.</summary>
+/// <summary>What resources show while a cluster runs, on Aspire's own control plane.</summary>
 public sealed class DashboardTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -18,7 +17,8 @@ public sealed class DashboardTests : IDisposable
     [Fact]
     public async Task A_broker_shows_its_role_and_whether_it_was_isolated_paused_or_killed()
     {
-        await using var builder = DistributedApplicationTestingBuilder.Create("--port-offset", "auto", "--console", "false", "--proxy", "false");
+        await using var builder = DistributedApplicationTestingBuilder.Create(
+            "--port-offset", "auto", "--console", "false", "--proxy", "false");
         builder.AddRocketMQ("rocketmq").WithNameServers(1).WithMasterSlave(1, 1, Replication.Async);
         await using var app = await builder.BuildAsync(_limit.Token);
         await app.StartAsync(_limit.Token);
@@ -66,32 +66,9 @@ public sealed class DashboardTests : IDisposable
 
         Task ShownAsync(string state, string? fault) => app.ResourceNotifications.WaitForResourceAsync(
             "broker-a",
-            e => e.Snapshot.State?.Text == state && Property(e, "rocketmq.fault") == fault && Property(e, "rocketmq.role") == "ASYNC_MASTER",
+            e => e.Snapshot.State?.Text == state && Property(e, "rocketmq.fault") == fault
+                && Property(e, "rocketmq.role") == "ASYNC_MASTER",
             _limit.Token
-        );
-    }
-
-    [Fact]
-    public async Task A_service_in_any_language_finds_the_addresses_in_its_environment()
-    {
-        using var folder = new TemporaryFolder();
-        await using var builder = DistributedApplicationTestingBuilder.Create("--topology", "single", "--port-offset", "auto");
-        var cluster = builder.AddRocketMQ("rocketmq");
-        // It doesn't wait for the cluster, whose proxy starts much later.
-        builder.AddExecutable("service", TestProgram.Command, ".", TestProgram.Arguments("variables", "ROCKETMQ_", folder["env"]))
-            .WithReference(cluster);
-        await using var app = await builder.BuildAsync(_limit.Token);
-        await app.StartAsync(_limit.Token);
-        await Eventually.TrueAsync("the service to write what it got", () => File.Exists(folder["env"]));
-        var topology = cluster.Resource.Topology!;
-        Assert.Equal(
-            [
-                "ROCKETMQ_HOST=127.0.0.1",
-                "ROCKETMQ_NAMESERVERS=" + topology.NameServerList,
-                FormattableString.Invariant($"ROCKETMQ_PORT={topology.NameServers[0].Port}"),
-                "ROCKETMQ_PROXYENDPOINT=" + topology.Proxy!.Address,
-            ],
-            await File.ReadAllLinesAsync(folder["env"], _limit.Token)
         );
     }
 

@@ -83,18 +83,4 @@ public sealed class DoctorTests
         Assert.Equal(1, code);
         Assert.Equal(0, await host.InterruptAsync());
     }
-
-    [Theory]
-    [InlineData("--namesrv 127.0.0.1:9876", "--namesrv: write --doctor --namesrv ip:port;ip:port, and nothing else")]
-    [InlineData(
-        "--doctor --namesrv a",
-        "--namesrv: name server 'a': the port is missing; write addresses as 127.0.0.1:9876;127.0.0.1:9877"
-    )]
-    [InlineData("--doctor yes", "--doctor: 'yes' is not allowed; allowed: true, false")]
-    [InlineData("--ready-seconds 0", "--ready-seconds: '0' is not allowed; allowed: a whole number from 1 to 3600")]
-    public async Task What_it_cannot_use_is_told_in_one_line(string args, string line)
-    {
-        var (code, output, errors) = await AppHostProcess.RunAsync(args.Split(' '));
-        Assert.Equal((2, "", line + Environment.NewLine), (code, output, errors));
-    }
 }

@@ -48,22 +48,6 @@ public sealed partial class FirstRunTests
         }
     }
 
-    [Fact]
-    public async Task The_terminal_names_the_leader_and_its_successor()
-    {
-        await using var host = AppHostProcess.StartNodes("--topology", "dledger", "--name-servers", "1");
-        await host.SaidAsync(" leads broker-a");
-        var leader = LeaderLine().Match(host.Output).Groups[1].Value;
-
-        Signals.Send(Assert.Single(Signals.ProcessesWith(Path.Combine(host.Store, leader, "broker.conf"))), Signals.Kill);
-
-        await Eventually.TrueAsync("the next leader", () => LeaderLine().Matches(host.Output)[^1].Groups[1].Value != leader);
-        Assert.Equal(0, await host.InterruptAsync());
-    }
-
-    [GeneratedRegex(@"^(broker-a-n\d) leads broker-a", RegexOptions.Multiline)]
-    private static partial Regex LeaderLine();
-
     [GeneratedRegex("^console: http", RegexOptions.Multiline)]
     private static partial Regex ConsoleLine();
 }

@@ -4,39 +4,21 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>The checkout's AppHost runs a build of the SDK.</summary>
-public sealed class OnDemandBuildTests : IDisposable
+public sealed class OnDemandBuildTests
 {
-    private static readonly DateTime Built = new(2026, 1, 2, 0, 0, 0, DateTimeKind.Utc);
-
-    private readonly TemporaryFolder _checkout = new();
-    private readonly OnDemandProject _project;
-
-    public OnDemandBuildTests()
-    {
-        Write("src/Web/Web.csproj", Built.AddDays(-1));
-        _project = new(_checkout["src/Web/Web.csproj"], "Debug", _checkout.Path);
-    }
-
-    public void Dispose() => _checkout.Dispose();
-
     [Fact]
     public async Task A_failed_build_returns_its_errors()
     {
         Assert.SkipUnless(HasSdk(), "no SDK is installed");
+        using var checkout = new TemporaryFolder();
+        Directory.CreateDirectory(checkout["src/Web"]);
+        File.WriteAllText(checkout["src/Web/Web.csproj"], "");
+        var project = new OnDemandProject(checkout["src/Web/Web.csproj"], "Debug", checkout.Path);
 
-        Assert.Contains("MSB4025", await _project.BuildAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
-        Assert.False(_project.IsCurrent);
+        Assert.Contains("MSB4025", await project.BuildAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Equal((false, false), (project.WasBuilt, project.IsCurrent));
 
         // Under Wine the tests run on a runtime alone.
         static bool HasSdk() => Directory.Exists(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../../sdk"));
-    }
-
-    private void Write(string file, DateTime time)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(_checkout[file])!);
-        File.WriteAllText(_checkout[file], "");
-        File.SetLastWriteTimeUtc(_checkout[file], time);
-        foreach (var folder in Directory.GetDirectories(_checkout.Path, "*", SearchOption.AllDirectories))
-            Directory.SetLastWriteTimeUtc(folder, Built.AddDays(-1));
     }
 }

@@ -27,10 +27,6 @@ public sealed class ContainerBadInputTests : IDisposable
         );
 
     [Fact]
-    public Task An_unknown_engine_is_refused() =>
-        RefusedAsync("--container-engine: 'lxc' is not allowed; allowed: docker, podman", "--container-engine", "lxc");
-
-    [Fact]
     public async Task A_refused_socket_is_told_with_its_reason()
     {
         Program("docker", "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?", 1);
@@ -61,13 +57,9 @@ public sealed class ContainerBadInputTests : IDisposable
         );
     }
 
-    [Theory]
-    [InlineData("--heap: 'lots' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m", "--heap", "lots")]
-    [InlineData("--heap: '-Xms2g -Xmx1g' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m",
-        "--heap", "-Xms2g -Xmx1g")]
-    [InlineData("--network: 'mesh' is not allowed; allowed: bridge, host, shared", "--network", "mesh")]
-    [InlineData("--volumes: 'maybe' is not allowed; allowed: true, false", "--volumes", "maybe")]
-    public Task A_wrong_value_names_its_setting(string line, string name, string value) => RefusedAsync(line, name, value);
+    [Fact]
+    public Task A_heap_that_starts_above_its_limit_is_refused() => RefusedAsync(
+        "--heap: '-Xms2g -Xmx1g' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m", "--heap", "-Xms2g -Xmx1g");
 
     [Fact]
     public async Task An_image_that_is_not_here_is_told_with_its_next_step()

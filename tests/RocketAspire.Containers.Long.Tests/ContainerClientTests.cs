@@ -33,7 +33,8 @@ public sealed class ContainerClientTests
         );
         var cluster = builder.AddRocketMQ("rocketmq");
         var image = OurImage.Name.Split(':');
-        var client = builder.AddContainer("client", image[0], image[1]).WithArgs("sh", "-c", Client).WithReference(cluster).WaitFor(cluster);
+        var client = builder.AddContainer("client", image[0], image[1]).WithArgs("sh", "-c", Client)
+            .WithReference(cluster).WaitFor(cluster);
         await using var app = await builder.BuildAsync(limit.Token);
         await app.StartAsync(limit.Token);
         await app.ResourceNotifications.WaitForResourceAsync("client", KnownResourceStates.TerminalStates, limit.Token);

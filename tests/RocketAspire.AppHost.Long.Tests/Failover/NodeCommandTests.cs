@@ -18,7 +18,7 @@ public sealed class NodeCommandTests : IDisposable
         TestContext.Current.CancellationToken
     );
 
-    public NodeCommandTests() => _limit.CancelAfter(TimeSpan.FromSeconds(90));
+    public NodeCommandTests() => _limit.CancelAfter(TimeSpan.FromMinutes(3));
 
     [Fact]
     public async Task Each_command_harms_its_node_as_it_says_and_each_remedy_heals_it()
@@ -27,87 +27,9 @@ public sealed class NodeCommandTests : IDisposable
         await cluster.CreateTopicAsync(Topic, 1);
         await AcknowledgedAsync(cluster);
 
-        // Three seconds each, since a send waits that long for a slave that is connected.
-        foreach (var command in (string[])["isolate", "isolate-in", "isolate-from-broker-a-s"])
-        {
-            await cluster.CommandAsync("broker-a", command);
-            Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
-            await cluster.CommandAsync("broker-a", "heal");
-            await AcknowledgedAsync(cluster);
-        }
-
-        await cluster.CommandAsync("broker-a", "isolate-from-namesrv");
-        await AcknowledgedAsync(cluster);
-        await cluster.CommandAsync("broker-a", "heal");
-
-        await cluster.CommandAsync("broker-a", "delay-peers");
-        await TakesAsync(cluster, TimeSpan.FromMilliseconds(100));
-        await cluster.CommandAsync("broker-a", "heal");
-
-        await cluster.CommandAsync("broker-a", "slow-disk");
-        await TakesAsync(cluster, TimeSpan.FromMilliseconds(200));
-        await cluster.CommandAsync("broker-a", "heal-disk");
-
-        await cluster.CommandAsync("broker-a", "full-disk");
-        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
-        await cluster.CommandAsync("broker-a", "heal-disk");
-        await AcknowledgedAsync(cluster);
-
-        foreach (var (command, hours) in ((string, int)[])[("clock-ahead", 1), ("clock-behind", -1), ("clock-right", 0)])
-        {
-            await cluster.CommandAsync("broker-a", command);
-            Assert.Equal(hours, Math.Round((await StoredAtAsync(cluster) - DateTimeOffset.UtcNow).TotalHours));
-        }
-
-        await cluster.CommandAsync("broker-a", "fail-disk");
-        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
-        await cluster.CommandAsync("broker-a", "heal-disk");
-        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
-        await cluster.CommandAsync("broker-a", KnownResourceCommands.RestartCommand);
-        await cluster.HealthyAsync();
-        await AcknowledgedAsync(cluster);
-    }
-
-    [Fact]
-    public async Task An_argument_says_whom_a_fault_concerns_and_how_strong_it_is_and_the_answer_what_is_in_force()
-    {
-        await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
-        await cluster.CreateTopicAsync(Topic, 1);
-        await AcknowledgedAsync(cluster);
-
-        var apart = await cluster.CommandAsync("broker-a", "isolate", ("from", "broker-a-s"), ("direction", "out"));
-        Assert.Equal("Nothing from broker-a reaches broker-a-s until 'heal'.", (string?)apart!["done"]);
-        Assert.Equal("out", (string?)Assert.Single(Faults(apart, "peers"), static p => p.Key == "broker-a-s").Value!["isolated"]);
-        Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
-        var healed = await cluster.CommandAsync("broker-a", "heal");
-        Assert.Equal("The network of broker-a works again.", (string?)healed!["done"]);
-        Assert.Empty(Faults(healed, "peers"));
-        await AcknowledgedAsync(cluster);
-
-        await cluster.CommandAsync("broker-a", "isolate", ("from", "namesrv"));
-        await AcknowledgedAsync(cluster);
-        await cluster.CommandAsync("broker-a", "heal");
-
-        await cluster.CommandAsync("broker-a", "slow-network", ("delay", "400ms"), ("to", "broker-a-s"));
-        await TakesAsync(cluster, TimeSpan.FromMilliseconds(400));
-        await cluster.CommandAsync("broker-a", "heal");
-
-        var slow = await cluster.CommandAsync("broker-a", "slow-disk", ("delay", "0.5s"));
-        Assert.Equal("Each flush of broker-a takes 500ms longer until 'heal-disk'.", (string?)slow!["done"]);
-        Assert.Equal(500, (int?)Faults(slow, "disk")["slowMs"]);
-        await TakesAsync(cluster, TimeSpan.FromMilliseconds(500));
-        await cluster.CommandAsync("broker-a", "heal-disk");
-
-        await cluster.CommandAsync("broker-a", "clock-behind", ("by", "2d"));
-        Assert.Equal(-48, Math.Round((await StoredAtAsync(cluster) - DateTimeOffset.UtcNow).TotalHours));
-        await cluster.CommandAsync("broker-a", "clock-right");
-
-        var lossy = await cluster.CommandAsync("broker-a", "drop-peers", ("percent", "2.5"));
-        Assert.Equal(2.5, (double?)Faults(lossy!, "peers")["group"]!["dropPercent"]);
-        Assert.Equal(
-            "percent: '0' is not allowed; allowed: a number above 0 and up to 100",
-            await cluster.RefusedAsync("broker-a", "drop-peers", "percent", "0")
-        );
+        await ConsumersGetMessagesTwiceAndLateUntilTheRemedyAsync(cluster);
+        await ArgumentsShapeAFaultAndTheAnswerShowsItAsync(cluster);
+        await CommandsWorkWithoutArgumentsAsync(cluster);
     }
 
     [Fact]
@@ -160,24 +82,8 @@ public sealed class NodeCommandTests : IDisposable
 
     public void Dispose() => _limit.Dispose();
 
-    private static void AssertStates(FailoverCluster cluster, string[] enabled) =>
-        Assert.Equal(
-            enabled.Order(StringComparer.Ordinal),
-            cluster
-                .Snapshot("broker-a")
-                .Commands.Where(c => c.State == ResourceCommandState.Enabled)
-                .Select(c => c.Name)
-                .Order(StringComparer.Ordinal)
-        );
-
-    private static JsonObject Faults(JsonNode answer, string kind) => answer["inForce"]![kind]!.AsObject();
-
-    [Fact]
-    public async Task Consumers_get_messages_twice_and_late_until_the_remedy()
+    private static async Task ConsumersGetMessagesTwiceAndLateUntilTheRemedyAsync(FailoverCluster cluster)
     {
-        await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
-        await cluster.CreateTopicAsync(Topic, 1);
-        await AcknowledgedAsync(cluster);
         var received = Channel.CreateUnbounded<RocketMQReceivedMessage>();
         var options = new RocketMQConsumerOptions
         {
@@ -202,6 +108,100 @@ public sealed class NodeCommandTests : IDisposable
         async Task<int> RetriesOfAsync(SendResult sent) =>
             (await received.Reader.ReadAllAsync(cluster.Ct).FirstAsync(message => message.MessageId == sent.MessageId)).ReconsumeTimes;
     }
+
+    private static async Task ArgumentsShapeAFaultAndTheAnswerShowsItAsync(FailoverCluster cluster)
+    {
+        var apart = await cluster.CommandAsync("broker-a", "isolate", ("from", "broker-a-s"), ("direction", "out"));
+        Assert.Equal("Nothing from broker-a reaches broker-a-s until 'heal'.", (string?)apart!["done"]);
+        Assert.Equal("out", (string?)Assert.Single(Faults(apart, "peers"), static p => p.Key == "broker-a-s").Value!["isolated"]);
+        Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
+        var healed = await cluster.CommandAsync("broker-a", "heal");
+        Assert.Equal("The network of broker-a works again.", (string?)healed!["done"]);
+        Assert.Empty(Faults(healed, "peers"));
+        await AcknowledgedAsync(cluster);
+
+        await cluster.CommandAsync("broker-a", "isolate", ("from", "namesrv"));
+        await AcknowledgedAsync(cluster);
+        await cluster.CommandAsync("broker-a", "heal");
+
+        await cluster.CommandAsync("broker-a", "slow-network", ("delay", "400ms"), ("to", "broker-a-s"));
+        await TakesAsync(cluster, TimeSpan.FromMilliseconds(400));
+        await cluster.CommandAsync("broker-a", "heal");
+
+        var slow = await cluster.CommandAsync("broker-a", "slow-disk", ("delay", "0.5s"));
+        Assert.Equal("Each flush of broker-a takes 500ms longer until 'heal-disk'.", (string?)slow!["done"]);
+        Assert.Equal(500, (int?)Faults(slow, "disk")["slowMs"]);
+        await TakesAsync(cluster, TimeSpan.FromMilliseconds(500));
+        await cluster.CommandAsync("broker-a", "heal-disk");
+
+        await cluster.CommandAsync("broker-a", "clock-behind", ("by", "2d"));
+        Assert.Equal(-48, Math.Round((await StoredAtAsync(cluster) - DateTimeOffset.UtcNow).TotalHours));
+        await cluster.CommandAsync("broker-a", "clock-right");
+
+        var lossy = await cluster.CommandAsync("broker-a", "drop-peers", ("percent", "2.5"));
+        Assert.Equal(2.5, (double?)Faults(lossy!, "peers")["group"]!["dropPercent"]);
+        Assert.Equal(
+            "percent: '0' is not allowed; allowed: a number above 0 and up to 100",
+            await cluster.RefusedAsync("broker-a", "drop-peers", "percent", "0")
+        );
+        await cluster.CommandAsync("broker-a", "heal");
+        await AcknowledgedAsync(cluster);
+    }
+
+    private static async Task CommandsWorkWithoutArgumentsAsync(FailoverCluster cluster)
+    {
+        // Three seconds each, since a send waits that long for a slave that is connected.
+        foreach (var command in (string[])["isolate", "isolate-in", "isolate-from-broker-a-s"])
+        {
+            await cluster.CommandAsync("broker-a", command);
+            Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
+            await cluster.CommandAsync("broker-a", "heal");
+            await AcknowledgedAsync(cluster);
+        }
+
+        await cluster.CommandAsync("broker-a", "isolate-from-namesrv");
+        await AcknowledgedAsync(cluster);
+        await cluster.CommandAsync("broker-a", "heal");
+
+        await cluster.CommandAsync("broker-a", "delay-peers");
+        await TakesAsync(cluster, TimeSpan.FromMilliseconds(100));
+        await cluster.CommandAsync("broker-a", "heal");
+
+        await cluster.CommandAsync("broker-a", "slow-disk");
+        await TakesAsync(cluster, TimeSpan.FromMilliseconds(200));
+        await cluster.CommandAsync("broker-a", "heal-disk");
+
+        await cluster.CommandAsync("broker-a", "full-disk");
+        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
+        await cluster.CommandAsync("broker-a", "heal-disk");
+        await AcknowledgedAsync(cluster);
+
+        foreach (var (command, hours) in ((string, int)[])[("clock-ahead", 1), ("clock-behind", -1), ("clock-right", 0)])
+        {
+            await cluster.CommandAsync("broker-a", command);
+            Assert.Equal(hours, Math.Round((await StoredAtAsync(cluster) - DateTimeOffset.UtcNow).TotalHours));
+        }
+
+        await cluster.CommandAsync("broker-a", "fail-disk");
+        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
+        await cluster.CommandAsync("broker-a", "heal-disk");
+        await Assert.ThrowsAsync<RocketMQResponseException>(() => SendAsync(cluster));
+        await cluster.CommandAsync("broker-a", KnownResourceCommands.RestartCommand);
+        await cluster.HealthyAsync();
+        await AcknowledgedAsync(cluster);
+    }
+
+    private static void AssertStates(FailoverCluster cluster, string[] enabled) =>
+        Assert.Equal(
+            enabled.Order(StringComparer.Ordinal),
+            cluster
+                .Snapshot("broker-a")
+                .Commands.Where(c => c.State == ResourceCommandState.Enabled)
+                .Select(c => c.Name)
+                .Order(StringComparer.Ordinal)
+        );
+
+    private static JsonObject Faults(JsonNode answer, string kind) => answer["inForce"]![kind]!.AsObject();
 
     private static async Task<SendResult> SendAsync(FailoverCluster cluster) =>
         await new MessageSender(cluster.Connection).SendAsync(
