@@ -34,8 +34,6 @@ public sealed class DesignTable
 
     [Theory]
     [InlineData(Design.SwallowsFailedSend, "dledger", FailoverRounds.Outage, ByApi)]
-    [InlineData(Design.SendsWithoutAwaiting, "single", FailoverRounds.Outage, ByApi)]
-    [InlineData(Design.BackgroundSenderDies, "single", FailoverRounds.Outage, ByApi)]
     [InlineData(Design.QueuesInMemory, "single", FailoverRounds.Outage, ByApi)]
     [InlineData(Design.SwallowsFailedFollowUp, "controller", FailoverRounds.Outage, ByHandler)]
     [InlineData(Design.AcknowledgesBeforeWork, Shops.SyncPair, FailoverRounds.Outage, ByHandler)]

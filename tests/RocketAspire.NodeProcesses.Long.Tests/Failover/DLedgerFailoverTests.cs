@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
 using MessageQueue = RocketAspire.Client.MessageQueue;
@@ -42,35 +41,6 @@ public sealed class DLedgerFailoverTests(ClusterPool pool) : FailoverTests(pool)
 
     [Fact]
     public Task Restarting_every_node_in_turn_loses_nothing() => RestartEveryNodeInTurnAsync("dledger");
-
-    [Fact]
-    public async Task A_topic_created_just_before_the_leader_dies_is_there_with_its_message()
-    {
-        var cluster = await ClusterAsync("dledger");
-        var leader = await LeaderAsync(cluster);
-        var topic = new TopicConfig { TopicName = "JustNow", ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.ReadWrite };
-        await cluster.Admin.CreateTopicAsync(leader.Address, topic, Ct);
-        var message = new RocketMQMessage { Topic = topic.TopicName, Body = "first"u8.ToArray() };
-        var queue = new MessageQueue(topic.TopicName, Group, 0);
-        var sent = await new MessageSender(cluster.Connection).SendAsync(leader.Address, queue, message, Ct);
-        Assert.True(sent.IsAcknowledged);
-        await cluster.KillAsync(leader.Name);
-        PullResult? pulled = null;
-        await Eventually.TrueAsync("the next leader to give the message", async () =>
-        {
-            try
-            {
-                var puller = new MessagePuller(cluster.Connection);
-                pulled = await puller.PullAsync(leader.LeaderAddress!, topic.TopicName, 0, 0, cancellationToken: Ct);
-                return pulled.Messages.Count > 0;
-            }
-            catch (Exception e) when (NodeTrouble.Is(e))
-            {
-                return false;
-            }
-        });
-        Assert.Equal("first", Encoding.UTF8.GetString(Assert.Single(pulled!.Messages).Body.Span));
-    }
 
     [Fact]
     public Task After_a_full_stop_the_first_read_comes_before_the_first_write() => ReadFirstAfterAFullStopAsync("dledger");

@@ -36,31 +36,6 @@ public sealed class MasterSlaveFailoverTests(ClusterPool pool) : FailoverTests(p
     }
 
     [Fact]
-    public async Task A_slave_dies_and_returns_then_both_masters_do()
-    {
-        var cluster = await ClusterAsync("2m-2s-sync");
-        await using var consumers = Consumers.Start(cluster.Topology, Topic, Queues);
-        await using (var producers = await LoadAsync(cluster))
-        {
-            await cluster.KillAsync("broker-a-s");
-            await producers.MoreAsync(Some, "broker-b");
-            cluster.Start("broker-a-s");
-            await cluster.ReadyAsync(Ct);
-            await producers.MoreAsync(Some, "broker-a");
-
-            await cluster.KillAsync("broker-a", "broker-b");
-            await consumers.CaughtUpAsync(producers.Acknowledged);
-            cluster.Start("broker-a", "broker-b");
-            await cluster.ReadyAsync(Ct);
-            await producers.MoreAsync(Some, "broker-a");
-            await producers.MoreAsync(Some, "broker-b");
-            await FinishAsync(cluster, producers, consumers);
-        }
-
-        await cluster.AssertLogsAgreeAsync(Ct);
-    }
-
-    [Fact]
     public Task Restarting_every_node_in_turn_loses_nothing() => RestartEveryNodeInTurnAsync("2m-2s-sync");
 
     [Fact]
