@@ -12,32 +12,32 @@ public sealed class MisuseTests : IDisposable
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public static TheoryData<string, Func<RocketMQTestServer, Task>> Calls() => new()
-    {
-        { "ConnectionString", static server => Task.FromResult(server.ConnectionString) },
-        { "Broker", static server => Task.FromResult(server.Broker) },
-        { "Admin", static server => Task.FromResult(server.Admin) },
-        { "CreateTopic", static server => server.CreateTopicAsync("orders", cancellationToken: Ct) },
-        { "GetMessages", static server => server.GetMessagesAsync("orders", Ct) },
-        { "WaitForMessages", static server => server.WaitForMessagesAsync("orders", cancellationToken: Ct) },
-        { "WaitForConsumers", static server => server.WaitForConsumersAsync("workers", cancellationToken: Ct) },
-        { "WaitUntilConsumed", static server => server.WaitUntilConsumedAsync("orders", "workers", cancellationToken: Ct) },
-    };
-
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [MemberData(nameof(Calls), DisableDiscoveryEnumeration = true)]
-    public async Task A_server_that_was_disposed_of_says_so(string call, Func<RocketMQTestServer, Task> make)
+    [Fact]
+    public async Task A_server_that_was_disposed_of_says_so()
     {
-        Assert.NotEmpty(call);
         var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         var broker = server.Broker;
         await server.DisposeAsync();
         await server.DisposeAsync();
 
-        var refused = await Assert.ThrowsAsync<ObjectDisposedException>(() => make(server));
-        Assert.Contains("start another one with RocketMQTestServer.StartAsync()", refused.Message, StringComparison.Ordinal);
+        Func<Task>[] calls =
+        [
+            () => Task.FromResult(server.ConnectionString),
+            () => Task.FromResult(server.Broker),
+            () => Task.FromResult(server.Admin),
+            () => server.CreateTopicAsync("orders", cancellationToken: Ct),
+            () => server.GetMessagesAsync("orders", Ct),
+            () => server.WaitForMessagesAsync("orders", cancellationToken: Ct),
+            () => server.WaitForConsumersAsync("workers", cancellationToken: Ct),
+            () => server.WaitUntilConsumedAsync("orders", "workers", cancellationToken: Ct),
+        ];
+        await Assert.AllAsync(calls, static async call =>
+        {
+            var refused = await Assert.ThrowsAsync<ObjectDisposedException>(call);
+            Assert.Contains("start another one with RocketMQTestServer.StartAsync()", refused.Message, StringComparison.Ordinal);
+        });
         await Assert.ThrowsAsync<ObjectDisposedException>(() => broker.StartAsync(Ct));
         await broker.StopAsync();
     }

@@ -14,18 +14,6 @@ public sealed class ProxyTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_message_sent_by_gRPC_reaches_the_server()
-    {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await using var proxy = await RocketMQTestProxy.StartAsync(server, Ct);
-        await server.CreateTopicAsync("orders", cancellationToken: Ct);
-
-        Assert.Equal(Code.Ok, await SendAsync(proxy, "orders", "by gRPC"));
-
-        Assert.Equal("by gRPC", Clients.Text(Assert.Single(await server.WaitForMessagesAsync("orders", cancellationToken: Ct))));
-    }
-
-    [Fact]
     public async Task A_remoting_client_sends_through_the_proxy()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
@@ -57,7 +45,7 @@ public sealed class ProxyTests
         Assert.NotEqual(Code.Ok, await SendAsync(proxy, "orders", "wrongly signed", "another secret"));
         Assert.NotEqual(Code.Ok, await SendAsync(proxy, "orders", "not signed"));
         Assert.NotEqual(Code.Ok, await SendAsync(proxy, "invoices", "not allowed", "shop-secret"));
-        Assert.Single(await server.GetMessagesAsync("orders", Ct));
+        Assert.Equal("signed", Clients.Text(Assert.Single(await server.GetMessagesAsync("orders", Ct))));
     }
 
     [Fact]

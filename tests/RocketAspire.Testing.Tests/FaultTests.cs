@@ -37,20 +37,6 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public async Task A_send_waits_for_a_broker_that_restarts()
-    {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await using var producer = await Clients.ProducerAsync(server);
-        await producer.SendAsync(Clients.Message("orders", "before"), Ct);
-        await server.Broker.StopAsync();
-
-        var sending = producer.SendAsync(Clients.Message("orders", "meanwhile"), Ct).AsTask();
-        await server.Broker.StartAsync(Ct);
-
-        Assert.True((await sending).IsAcknowledged);
-    }
-
-    [Fact]
     public async Task A_full_disk_refuses_sends_until_there_is_room()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

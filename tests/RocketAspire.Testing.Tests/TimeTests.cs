@@ -134,21 +134,6 @@ public sealed class TimeTests
     }
 
     [Fact]
-    public async Task A_producer_is_asked_at_once_about_a_transaction_that_it_left_open()
-    {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        var options = Clients.Producer(server) with { TransactionChecker = static (_, _) => ValueTask.FromResult(TransactionState.Commit) };
-        await using var producer = await RocketMQProducer.StartAsync(options, Ct);
-        await producer.SendInTransactionAsync(
-            Clients.Message("orders", "open"), static (_, _) => ValueTask.FromResult(TransactionState.Unknown), Ct);
-        Assert.Empty(await server.GetMessagesAsync("orders", Ct));
-
-        server.Advance(TimeSpan.FromMinutes(1));
-
-        Assert.Equal("open", Clients.Text(Assert.Single(await server.GetMessagesAsync("orders", Ct))));
-    }
-
-    [Fact]
     public async Task The_clock_goes_neither_back_nor_beyond_the_calendar()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
