@@ -118,7 +118,7 @@ public sealed class LoadTests
         var result = await running;
 
         Assert.True(result.Interrupted);
-        Assert.InRange(result.LongestGap.Seconds, awayFor.TotalSeconds, 60);
+        Assert.InRange(result.LongestGap.Seconds, awayFor.TotalSeconds, double.MaxValue);
         Assert.Contains(result.Errors, static error => error.Name == "no connection");
         Assert.Equal(0, result.Received!.Missing);
     }

@@ -39,7 +39,8 @@ public sealed class NativeClientTests : IDisposable
         await receiver.CompleteAsync(labelled);
         await host.StopAsync();
         var cluster = await host.Services.GetRequiredService<RocketMQAdmin>().GetClusterInfoAsync();
-        Console.WriteLine($"{cluster.BrokerAddrTable.Count} broker, dynamic code: {System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported}");
+        var isDynamic = System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported;
+        Console.WriteLine($"{cluster.BrokerAddrTable.Count} broker, dynamic code: {isDynamic}");
 
         internal sealed class OrderHandler(RocketMQProducer producer) : IRocketMQMessageHandler
         {
@@ -134,7 +135,8 @@ public sealed class NativeClientTests : IDisposable
         new OutsideProject("Parcels.csproj", "RocketAspire.Client") { Framework = framework, More = more, UsesMachineSources = true }
             .Write(_folder, Program);
         var (code, output) = await Programs.RunAsync(
-            _folder.Path, null, "dotnet", "publish", "Parcels.csproj", "--use-current-runtime", "-o", _folder["published"], "-v", "q", "--nologo");
+            _folder.Path, null, "dotnet",
+            "publish", "Parcels.csproj", "--use-current-runtime", "-o", _folder["published"], "-v", "q", "--nologo");
         Assert.True(code == 0 && !output.Contains("warning", StringComparison.Ordinal), output);
     }
 
