@@ -102,7 +102,8 @@ public sealed class ApiServerTests : IDisposable
         File.WriteAllText(_folder["with"], $$"""
             [ "$3" != delete ] || echo "$4" >>'{{_folder["deleted"]}}'
             [ "$3" = port-forward ] || exec sh '{{_folder["kubectl"]}}' "$@"
-            revision=$(sh '{{_folder["kubectl"]}}' $1 $2 get $6 -o "jsonpath={.spec.containers[0].env[?(@.name=='ROCKETMQ_REVISION')].value}") || exit
+            revision=$(sh '{{_folder["kubectl"]}}' $1 $2 get $6 \
+                -o "jsonpath={.spec.containers[0].env[?(@.name=='ROCKETMQ_REVISION')].value}") || exit
             until grep -qs "^${6#pod/} $revision" '{{_folder["running"]}}'; do sleep 0.1; done
             case $6 in {{string.Join(' ', pods)}} esac
             echo "Forwarding from $address -> 1"

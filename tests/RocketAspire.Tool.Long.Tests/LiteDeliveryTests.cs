@@ -1,3 +1,4 @@
+using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -5,24 +6,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Long.Tests;
 
 /// <summary>Lite topics and long group names on brokers that behave like RocketMQ 5.5.</summary>
-public sealed class LiteDeliveryTests : IDisposable
+public sealed class LiteDeliveryTests
 {
-    private const string Declarations = """
-        topics:
-          - name: Plain
-          - name: Chats
-            kind: lite
-        groups:
-          - name: gateways
-            attributes:
-              lite.bind.topic: Chats
-        """;
-
-    private readonly TemporaryFolder _folder = new();
-
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(null)]
@@ -30,7 +16,7 @@ public sealed class LiteDeliveryTests : IDisposable
     public async Task An_applied_Lite_topic_delivers_and_its_backlog_falls_to_zero(string? release)
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = release }, Ct);
-        await ToolRun.DoneAsync(server, "apply", await FileAsync());
+        Assert.Equal(0, (await ToolRun.PipedAsync(server, Encoding.UTF8.GetBytes(LiteTopicTests.Declarations), "apply", "-")).ExitCode);
         var options = new RocketMQReceiverOptions { NameServers = server.ConnectionString, Group = "gateways", LiteParent = "Chats" };
         await using var receiver = await RocketMQReceiver.StartAsync(options with { LiteTopics = ["a"] }, Ct);
         for (var i = 0; i < 3; i++) await server.SendAsync(new("Chats", "x"u8.ToArray()) { LiteTopic = "a" }, Ct);
@@ -64,11 +50,5 @@ public sealed class LiteDeliveryTests : IDisposable
         Assert.True(run.ExitCode != 0 && run.Errors.Contains("longer than 120 characters", StringComparison.Ordinal), run.Errors);
         await Assert.ThrowsAsync<RocketMQTestServerException>(() => apache.CreateGroupAsync(name, cancellationToken: Ct));
         await ToolRun.DoneAsync(engine, "group", "create", name);
-    }
-
-    private async Task<string> FileAsync()
-    {
-        await File.WriteAllTextAsync(_folder["topics.yml"], Declarations, Ct);
-        return _folder["topics.yml"];
     }
 }

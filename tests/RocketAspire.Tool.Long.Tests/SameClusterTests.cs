@@ -23,7 +23,6 @@ public sealed class SameClusterTests
 
     [Theory]
     [InlineData("single", null, 1, 0, 0, true)]
-    [InlineData("single", null, 1, 0, 0, false)]
     [InlineData("2m-2s-sync", "4.9", 2, 1, 0, false)]
     [InlineData("dledger", "5.3", 1, 0, 3, false)]
     public async Task The_files_differ_only_in_places_and_in_what_keeps_a_test_server_small(

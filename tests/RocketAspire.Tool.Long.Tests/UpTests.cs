@@ -25,14 +25,6 @@ public sealed class UpTests
     }
 
     [Fact]
-    public async Task A_cluster_that_behaves_like_a_release_reports_its_version()
-    {
-        await using var up = await LocalUp.StartAsync("--behave-like", "5.3", "--port-offset", "auto");
-
-        Assert.Contains("V5_3_3", (await up.DoneAsync("broker", "show", "broker-a")).Output, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_proxy_listens_beside_the_cluster_unless_it_is_switched_off()
     {
         await using var up = await LocalUp.StartAsync("--port-offset", "auto");

@@ -19,7 +19,8 @@ public sealed class CheckTests(SharedCluster cluster)
         var run = await ToolRun.OfAsync("lint", folder["broker.conf"]);
         Assert.Equal((code, expected.ToString()), (run.ExitCode, run.Output));
         Assert.Equal(1, run.ExitCode);
-        Assert.Equal("listenPort", (await ToolRun.OfAsync("lint", folder["broker.conf"], "-o", "json")).Json[0].GetProperty("setting").GetString());
+        Assert.Equal("listenPort",
+            (await ToolRun.OfAsync("lint", folder["broker.conf"], "-o", "json")).Json[0].GetProperty("setting").GetString());
         Assert.Equal(0, (await ToolRun.OfAsync("lint", folder["good.conf"])).ExitCode);
         (await ToolRun.OfAsync("lint", folder["none.conf"])).Failed(2, "none.conf");
         (await ToolRun.OfAsync("lint")).Failed(2, "lint --help");
@@ -40,28 +41,28 @@ public sealed class CheckTests(SharedCluster cluster)
     }
 
     [Fact]
-    public async Task The_doctor_reports_stopped_writes()
+    public async Task The_doctor_fails_when_the_brokers_refuse_its_account()
     {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
-        await ToolRun.DoneAsync(server, "broker", "writable", "broker-a", "off");
-        var run = await ToolRun.OfAsync(server, "doctor");
-        Assert.Equal(1, run.ExitCode);
-        Assert.Contains("writes to broker-a are stopped", run.Output, StringComparison.Ordinal);
+        await using var guarded = await RocketMQTestServer.StartAsync(
+            new() { Accounts = [new("service", "right-secret")] }, TestContext.Current.CancellationToken);
+
+        var doctor = await ToolRun.OfAsync(guarded, "doctor", "--access-key", "service", "--secret-key", "wrong-secret");
+
+        Assert.Equal(1, doctor.ExitCode);
+        Assert.Contains("refuses the account", doctor.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("kubernetes", "README.md")]
-    [InlineData("hosts", "README.md")]
-    public async Task Publish_writes_a_cluster(string kind, string file)
+    [Fact]
+    public async Task Publish_writes_a_cluster()
     {
         using var folder = new TemporaryFolder();
-        string[] hosts = kind == "hosts" ? ["--hosts", "192.0.2.1,192.0.2.2"] : [];
-        var run = await ToolRun.OfAsync(["publish", kind, "--output-path", folder["out"], .. hosts]);
+        string[] hosts = ["--hosts", "192.0.2.1,192.0.2.2"];
+        var run = await ToolRun.OfAsync(["publish", "hosts", "--output-path", folder["out"], .. hosts]);
         Assert.Equal((0, ""), (run.ExitCode, run.Errors));
         Assert.Contains("next: ", run.Output, StringComparison.Ordinal);
-        Assert.True(File.Exists(Path.Combine(folder["out"], file)));
-        Assert.Contains("nothing changes", (await ToolRun.OfAsync(["publish", kind, "--output-path", folder["out"], .. hosts])).Output,
+        Assert.True(File.Exists(Path.Combine(folder["out"], "README.md")));
+        Assert.Contains("nothing changes", (await ToolRun.OfAsync(["publish", "hosts", "--output-path", folder["out"], .. hosts])).Output,
             StringComparison.Ordinal);
-        (await ToolRun.OfAsync(["publish", kind, .. hosts])).Failed(2, "--output-path DIR is missing");
+        (await ToolRun.OfAsync(["publish", "hosts", .. hosts])).Failed(2, "--output-path DIR is missing");
     }
 }

@@ -36,6 +36,9 @@ public sealed class ClusterTests(SharedCluster cluster)
         await own.CreateTopicAsync("Written", cancellationToken: TestContext.Current.CancellationToken);
         await ToolRun.DoneAsync(own, "broker", "writable", "broker-a", "off");
         (await ToolRun.OfAsync(own, "message", "send", "Written", "x")).Failed(1, "no broker accepts messages");
+        var doctor = await ToolRun.OfAsync(own, "doctor");
+        Assert.Equal(1, doctor.ExitCode);
+        Assert.Contains("writes to broker-a are stopped", doctor.Output, StringComparison.Ordinal);
         await ToolRun.DoneAsync(own, "broker", "writable", "broker-a", "on");
         await ToolRun.DoneAsync(own, "message", "send", "Written", "x");
     }
@@ -43,15 +46,15 @@ public sealed class ClusterTests(SharedCluster cluster)
     [Fact]
     public async Task Name_servers_keep_settings_and_values()
     {
-        await using var own = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
-        Assert.Equal(2, (await ToolRun.DoneAsync(own, "name-server", "list", "-o", "json")).Json[0].GetProperty("brokers").GetInt32());
-        Assert.Contains("listenPort", (await ToolRun.DoneAsync(own, "name-server", "config")).Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(own, "name-server", "put-value", "ORDER_TOPIC_CONFIG", "Orders", "broker-a:4");
-        await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders", "--dry-run");
-        var orderValues = await ToolRun.DoneAsync(own, "name-server", "values", "ORDER_TOPIC_CONFIG");
+        var server = cluster.Server;
+        Assert.Equal(2, (await ToolRun.DoneAsync(server, "name-server", "list", "-o", "json")).Json[0].GetProperty("brokers").GetInt32());
+        Assert.Contains("listenPort", (await ToolRun.DoneAsync(server, "name-server", "config")).Output, StringComparison.Ordinal);
+        await ToolRun.DoneAsync(server, "name-server", "put-value", "ORDER_TOPIC_CONFIG", "Sorted", "broker-a:4");
+        await ToolRun.DoneAsync(server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Sorted", "--dry-run");
+        var orderValues = await ToolRun.DoneAsync(server, "name-server", "values", "ORDER_TOPIC_CONFIG");
         Assert.Contains("broker-a:4", orderValues.Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders");
-        (await ToolRun.OfAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders")).Failed(4, "no value Orders");
+        await ToolRun.DoneAsync(server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Sorted");
+        (await ToolRun.OfAsync(server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Sorted")).Failed(4, "no value Sorted");
     }
 
     [Theory]
@@ -76,14 +79,17 @@ public sealed class ClusterTests(SharedCluster cluster)
         if (version == 2)
         {
             await ToolRun.DoneAsync(secured, ["account", "allow", "shop-service", "Topic:Orders", "--action", "Pub", .. root]);
-            Assert.Contains("Allow Pub Topic:Orders", (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
+            Assert.Contains("Allow Pub Topic:Orders",
+                (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
             await ToolRun.DoneAsync(secured, ["account", "revoke", "shop-service", "Topic:Orders", .. root]);
         }
         else
         {
             (await ToolRun.OfAsync(secured, ["account", "create", "shop-service", "--secret", "overwrites", .. root])).Failed(1, "exists");
-            await ToolRun.DoneAsync(secured, ["account", "update", "shop-service", "--secret", "its-secret", "--topic", "Orders=PUB", .. root]);
-            Assert.Contains("Orders=PUB", (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
+            await ToolRun.DoneAsync(secured,
+                ["account", "update", "shop-service", "--secret", "its-secret", "--topic", "Orders=PUB", .. root]);
+            Assert.Contains("Orders=PUB",
+                (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
         }
 
         (await ToolRun.OfAsync(secured, "topic", "list", "--access-key", "shop-service", "--secret-key", "wrong")).Failed(5);
@@ -91,7 +97,8 @@ public sealed class ClusterTests(SharedCluster cluster)
         (await ToolRun.OfAsync(secured, "broker", "config", "broker-a")).Failed(5, "wants an account");
         (await ToolRun.OfAsync(secured, "topic", "list", "--access-key", "shop-service")).Failed(2, "--secret-key");
         await ToolRun.DoneAsync(secured, ["account", "delete", "shop-service", .. root]);
-        Assert.DoesNotContain("shop-service", (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("shop-service",
+            (await ToolRun.DoneAsync(secured, ["account", "list", .. root])).Output, StringComparison.Ordinal);
     }
 
     [Fact]

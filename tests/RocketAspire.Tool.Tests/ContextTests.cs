@@ -15,7 +15,8 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     public async Task Commands_use_the_current_context_unless_something_else_names_a_cluster()
     {
         Assert.Equal(0, (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).ExitCode);
-        Assert.Equal(0, (await RunAsync("context", "add", "gone", "-n", "127.0.0.1:1", "--access-key", "a", "--secret-key", "its-secret")).ExitCode);
+        Assert.Equal(0,
+            (await RunAsync("context", "add", "gone", "-n", "127.0.0.1:1", "--access-key", "a", "--secret-key", "its-secret")).ExitCode);
         Assert.Equal(0, (await RunAsync("topic", "list")).ExitCode);
         (await RunAsync("topic", "list", "-c", "gone")).Failed(3, "127.0.0.1:1");
         Assert.Equal(0, (await RunAsync("context", "use", "gone")).ExitCode);

@@ -5,33 +5,14 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>Name servers forget a stopped broker group, and a saved context doesn't.</summary>
-public sealed class ExpectedGroupTests : IAsyncLifetime
+public sealed class ExpectedGroupTests : ContextCase
 {
-    private readonly TemporaryFolder _settings = new();
-    private RocketMQTestServer _server = null!;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public async ValueTask InitializeAsync()
-    {
-        _server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
-        await DoneAsync("context add shop -n " + _server.ConnectionString);
-        await DoneAsync("topic create Orders --queues 1");
-        await DoneAsync("group create parcels");
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _server.DisposeAsync();
-        _settings.Dispose();
-    }
-
     [Fact]
     public async Task A_context_misses_a_stopped_group_until_the_printed_command_forgets_it()
     {
         await StopBAsync();
         // Saving the context again, as for a new secret, keeps its groups.
-        await DoneAsync("context add shop -n " + _server.ConnectionString);
+        await DoneAsync("context add shop -n " + Server.ConnectionString);
 
         (await RunAsync("topic delete Orders")).Failed(3, "rocketmq context forget shop broker-b");
         var list = await RunAsync("topic list");
@@ -68,7 +49,7 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
 
         foreach (var line in lines) await DoneAsync(line);
 
-        Assert.Single(await _server.Admin.Topics.GetStatusAsync("Orders", Ct), static queue => queue.Value.MaxOffset == 1);
+        Assert.Single(await Server.Admin.Topics.GetStatusAsync("Orders", Ct), static queue => queue.Value.MaxOffset == 1);
     }
 
     [Fact]
@@ -114,31 +95,5 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
         await DoneAsync(line);
 
         Assert.Empty(await guarded.Admin.Users.ListPoliciesAsync(guarded.Brokers[1].Address, "leaked-one", "Granted", Ct));
-    }
-
-    [Fact]
-    public async Task The_doctor_fails_when_the_brokers_refuse_its_account()
-    {
-        await using var guarded = await RocketMQTestServer.StartAsync(new() { Accounts = [new("service", "right-secret")] }, Ct);
-
-        var doctor = await ToolRun.OfAsync(guarded, "doctor", "--access-key", "service", "--secret-key", "wrong-secret");
-
-        Assert.Equal(1, doctor.ExitCode);
-        Assert.Contains("refuses the account", doctor.Output, StringComparison.Ordinal);
-    }
-
-    private async Task StopBAsync()
-    {
-        await _server.Brokers[1].StopAsync();
-        await Eventually.TrueAsync("the end of broker-b", async () => await _server.Admin.Brokers.ListAsync(Ct) is [_]);
-    }
-
-    private Task<ToolRun> RunAsync(string line) => ToolRun.OfAsync(host => host with { SettingsFolder = _settings.Path }, line.Split(' '));
-
-    private async Task<ToolRun> DoneAsync(string line)
-    {
-        var run = await RunAsync(line);
-        Assert.True(run.ExitCode == 0, $"{line} ended with {run.ExitCode}: {run.Errors}");
-        return run;
     }
 }

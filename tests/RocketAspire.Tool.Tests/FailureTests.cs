@@ -91,7 +91,8 @@ public sealed class FailureTests(SharedCluster cluster)
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await server.CreateTopicAsync("Uncertain", cancellationToken: Ct);
         server.Broker.Requests.DropAnswers();
-        (await ToolRun.OfAsync(server, "message", "send", "Uncertain", "x")).Failed(3, "may have stored", "rocketmq message find Uncertain");
+        (await ToolRun.OfAsync(server, "message", "send", "Uncertain", "x"))
+            .Failed(3, "may have stored", "rocketmq message find Uncertain");
         Assert.Single(await server.GetMessagesAsync("Uncertain", Ct));
     }
 

@@ -8,7 +8,7 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>Brokers that behave like RocketMQ 5.5 get no Lite topic that they wouldn't deliver.</summary>
 public sealed class LiteTopicTests : IDisposable
 {
-    private const string Declarations = """
+    internal const string Declarations = """
         topics:
           - name: Plain
           - name: Chats

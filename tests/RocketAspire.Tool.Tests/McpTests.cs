@@ -28,7 +28,8 @@ public sealed class McpTests(SharedCluster cluster)
             tools.Select(static tool => tool.Name).Where(static name => name != "cluster_doctor"));
         Assert.Contains("\"Read\"", await assistant.DoneAsync("topic_show", new() { ["topic"] = "Read" }), StringComparison.Ordinal);
         Assert.Contains("address", await assistant.DoneAsync("cluster_doctor", []), StringComparison.Ordinal);
-        Assert.Contains("did you mean Read?", await assistant.FailedAsync("topic_show", new() { ["topic"] = "Raed" }), StringComparison.Ordinal);
+        Assert.Contains("did you mean Read?",
+            await assistant.FailedAsync("topic_show", new() { ["topic"] = "Raed" }), StringComparison.Ordinal);
         Assert.Contains("topic is missing", await assistant.FailedAsync("topic_show", []), StringComparison.Ordinal);
         Assert.Contains("it knows topic", await assistant.FailedAsync("topic_show", new() { ["name"] = "Read" }), StringComparison.Ordinal);
         var unknown =
@@ -52,7 +53,8 @@ public sealed class McpTests(SharedCluster cluster)
         Assert.Contains("effect wasn't told", await assistant.FailedAsync("message_send", confirmed), StringComparison.Ordinal);
 
         // The effect of one deletion doesn't allow another.
-        Assert.Contains("lostMessages", await assistant.DoneAsync("topic_delete", new() { ["topic"] = "Changed" }), StringComparison.Ordinal);
+        Assert.Contains("lostMessages",
+            await assistant.DoneAsync("topic_delete", new() { ["topic"] = "Changed" }), StringComparison.Ordinal);
         await assistant.FailedAsync("topic_delete", new() { ["topic"] = "Other", ["confirm"] = true });
         await assistant.DoneAsync("topic_delete", new() { ["topic"] = "Changed", ["confirm"] = true });
     }

@@ -17,7 +17,8 @@ public sealed class MessageTests(SharedCluster cluster)
     public async Task A_message_is_sent_found_and_shown()
     {
         await Server.CreateTopicAsync("Sent", cancellationToken: Ct);
-        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Sent", "{\"id\":1}", "--tag", "paid", "--key", "4711", "--key", "shop", "--property", "a=b=c", "-o", "json"))
+        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Sent", "{\"id\":1}", "--tag", "paid", "--key", "4711",
+            "--key", "shop", "--property", "a=b=c", "-o", "json"))
             .Json.GetProperty("id").GetString()!;
         var found = (await ToolRun.DoneAsync(Server, "message", "find", "Sent", "--key", "shop", "-o", "json")).Json;
         Assert.Equal(id, Assert.Single(found.EnumerateArray()).GetProperty("id").GetString());
@@ -60,11 +61,14 @@ public sealed class MessageTests(SharedCluster cluster)
         await Server.CreateTopicAsync("Searched", queues: 1, cancellationToken: Ct);
         await ToolRun.DoneAsync(Server, "message", "send", "Searched", "red", "--tag", "red", "--count", "3");
         await ToolRun.DoneAsync(Server, "message", "send", "Searched", "blue", "--tag", "blue");
-        Assert.Equal(3, (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--tag", "red", "-o", "json")).Json.GetArrayLength());
+        Assert.Equal(3, (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--tag", "red", "-o", "json"))
+            .Json.GetArrayLength());
         Assert.Equal(2, (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--max", "2", "-o", "json")).Json.GetArrayLength());
-        Assert.Equal(4, (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--from", "1h", "-o", "json")).Json.GetArrayLength());
+        Assert.Equal(4, (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--from", "1h", "-o", "json"))
+            .Json.GetArrayLength());
         Assert.Equal("", (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--to", "1h")).Output);
-        var at = (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--broker", "broker-a", "--queue", "0", "--offset", "0", "--max", "1", "-o", "json")).Json;
+        var at = (await ToolRun.DoneAsync(Server, "message", "find", "Searched", "--broker", "broker-a", "--queue", "0",
+            "--offset", "0", "--max", "1", "-o", "json")).Json;
         Assert.Equal(0, Assert.Single(at.EnumerateArray()).GetProperty("offset").GetInt32());
     }
 
@@ -96,13 +100,16 @@ public sealed class MessageTests(SharedCluster cluster)
         var (parcels, mails) = (new List<string>(), new List<string>());
         await using var first = await ConsumeAsync("parcels", parcels);
         await using var second = await ConsumeAsync("mails", mails);
-        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Again", "x", "--tag", "t", "-o", "json")).Json.GetProperty("id").GetString()!;
+        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Again", "x", "--tag", "t", "-o", "json"))
+            .Json.GetProperty("id").GetString()!;
         await Server.WaitUntilConsumedAsync("Again", "parcels", cancellationToken: Ct);
         await Server.WaitUntilConsumedAsync("Again", "mails", cancellationToken: Ct);
 
         // Clients tell their progress some seconds later.
-        await Eventually.TrueAsync("both groups' progress", async () => (await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "Again", "--dry-run", "-o", "json"))
-            .Json.GetProperty("groups").EnumerateArray().Select(static group => $"{group.GetProperty("group")} {group.GetProperty("stateOfTheMessage")}")
+        await Eventually.TrueAsync("both groups' progress", async () =>
+            (await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "Again", "--dry-run", "-o", "json"))
+            .Json.GetProperty("groups").EnumerateArray()
+            .Select(static group => $"{group.GetProperty("group")} {group.GetProperty("stateOfTheMessage")}")
             .SequenceEqual(["mails consumed", "parcels consumed"]));
         await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", "Again", "--group", "parcels");
         await Eventually.TrueAsync("the group's copy", () => parcels.Count == 2);
@@ -281,7 +288,8 @@ public sealed class MessageTests(SharedCluster cluster)
         {
             sent = await producer.SendAsync(new RocketMQMessage("Traced", "x"u8.ToArray()), Ct);
         }
-        await Eventually.TrueAsync("the trace", async () => (await ToolRun.OfAsync(Server, "message", "trace", sent.MessageId)).ExitCode == 0);
+        await Eventually.TrueAsync("the trace", async () =>
+            (await ToolRun.OfAsync(Server, "message", "trace", sent.MessageId)).ExitCode == 0);
         var trace = (await ToolRun.DoneAsync(Server, "message", "trace", sent.MessageId, "-o", "json")).Json;
         Assert.Equal("tracer", Assert.Single(trace.EnumerateArray()).GetProperty("group").GetString());
     }
@@ -298,7 +306,8 @@ public sealed class MessageTests(SharedCluster cluster)
         (await ToolRun.OfAsync(Server, "message", "find", "Checked", "--offset", "1")).Failed(2, "--broker and --queue");
         // A producer's id, read as a broker's, names 192.0.2.39, which the tool must not ask.
         (await ToolRun.OfAsync(Server, "message", "show", "C00002027322B9BCD3EB6C8AB8A40001")).Failed(2, "--topic");
-        (await ToolRun.OfAsync(Server, "message", "show", "C00002027322B9BCD3EB6C8AB8A40001", "--topic", "Checked")).Failed(4, "message find Checked");
+        (await ToolRun.OfAsync(Server, "message", "show", "C00002027322B9BCD3EB6C8AB8A40001", "--topic", "Checked"))
+            .Failed(4, "message find Checked");
         (await ToolRun.OfAsync(Server, "message", "trace", "nothing")).Failed(4, "no trace");
     }
 

@@ -64,7 +64,8 @@ public sealed class MoveTests(SharedCluster cluster)
         ]
         """)]
     [InlineData("\uFEFFmessageId,properties,bodyBytes,bodyEncoding,body\r\n"
-        + "\"A1\",\"{\"\"UNIQ_KEY\"\":\"\"A1\"\",\"\"TAGS\"\":\"\"t\"\",\"\"KEYS\"\":\"\"k\"\",\"\"a\"\":\"\"b\"\"}\",\"6\",\"utf-8\",\"'=1\n\"\"2\"\"\"\r\n")]
+        + "\"A1\",\"{\"\"UNIQ_KEY\"\":\"\"A1\"\",\"\"TAGS\"\":\"\"t\"\",\"\"KEYS\"\":\"\"k\"\",\"\"a\"\":\"\"b\"\"}\","
+        + "\"6\",\"utf-8\",\"'=1\n\"\"2\"\"\"\r\n")]
     public async Task The_consoles_exports_are_read(string file)
     {
         var (topic, _) = await TopicsAsync($"Console{file.Length}");

@@ -14,7 +14,8 @@ public sealed class OffsetTests(SharedCluster cluster)
     public async Task A_group_is_moved_and_the_effect_is_told_before_per_queue()
     {
         await ConsumeAsync("Moved", "movers", messages: 4);
-        var effect = (await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "begin", "--dry-run", "-o", "json")).Json;
+        var effect = (await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "begin",
+            "--dry-run", "-o", "json")).Json;
         Assert.Contains("4 messages repeated, 0 skipped", effect.GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Equal(4, Sum(effect.GetProperty("queues"), "repeated"));
         Assert.Equal(0, await BacklogAsync("movers", "Moved"));
@@ -78,7 +79,8 @@ public sealed class OffsetTests(SharedCluster cluster)
         (await ToolRun.OfAsync(Server, "offset", "reset", "right", "Right", "--to", "start")).Failed(2, "--to", "2026-01-31T12:00");
         (await ToolRun.OfAsync(Server, "offset", "reset", "rihgt", "Right", "--to", "end")).Failed(4, "did you mean right?");
         (await ToolRun.OfAsync(Server, "offset", "list", "nobody")).Failed(4, "there is no group nobody");
-        (await ToolRun.OfAsync(Server, "offset", "set", "right", "Right", "--broker", "broker-a", "--queue", "99", "--offset", "0")).Failed(4, "no queue 99");
+        (await ToolRun.OfAsync(Server, "offset", "set", "right", "Right", "--broker", "broker-a", "--queue", "99", "--offset", "0"))
+            .Failed(4, "no queue 99");
         (await ToolRun.OfAsync(Server, "group", "update", "right")).Failed(2, "nothing to change");
         (await ToolRun.OfAsync(Server, "group", "create", "right")).Failed(1, "exists");
     }

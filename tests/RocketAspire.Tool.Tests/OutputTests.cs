@@ -29,7 +29,8 @@ public sealed class OutputTests(SharedCluster cluster)
         }, "topic", "list", "--filter", "nothing-has-this-name");
         Assert.Contains("there is no topic", run.Output, StringComparison.Ordinal);
         Assert.Equal("", (await ToolRun.DoneAsync(Server, "topic", "list", "--filter", "nothing-has-this-name")).Output);
-        Assert.Equal(0, (await ToolRun.DoneAsync(Server, "topic", "list", "--filter", "nothing-has-this-name", "-o", "json")).Json.GetArrayLength());
+        Assert.Equal(0, (await ToolRun.DoneAsync(Server, "topic", "list", "--filter", "nothing-has-this-name", "-o", "json"))
+            .Json.GetArrayLength());
     }
 
     [Theory]

@@ -32,7 +32,8 @@ public sealed class TopicTests(SharedCluster cluster)
     {
         await ToolRun.DoneAsync(Server, "topic", "create", "Of-" + kind, "--kind", kind);
         await ToolRun.DoneAsync(Server, "topic", "update", "Of-" + kind, "--queues", "9");
-        Assert.Equal(kind, (await ToolRun.DoneAsync(Server, "topic", "show", "Of-" + kind, "-o", "json")).Json.GetProperty("kind").GetString());
+        Assert.Equal(kind, (await ToolRun.DoneAsync(Server, "topic", "show", "Of-" + kind, "-o", "json"))
+            .Json.GetProperty("kind").GetString());
     }
 
     [Fact]
@@ -65,9 +66,11 @@ public sealed class TopicTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "topic", "create", "Kept", "--queues", "2");
         await ToolRun.DoneAsync(Server, "message", "send", "Kept", "one", "--count", "4");
         var effect = (await ToolRun.DoneAsync(Server, "topic", "delete", "Kept", "--dry-run", "-o", "json")).Json;
-        Assert.Equal([1, 1, 1, 1], effect.GetProperty("queues").EnumerateArray().Select(static queue => queue.GetProperty("lostMessages").GetInt32()));
+        Assert.Equal([1, 1, 1, 1], effect.GetProperty("queues").EnumerateArray()
+            .Select(static queue => queue.GetProperty("lostMessages").GetInt32()));
         effect = (await ToolRun.DoneAsync(Server, "topic", "update", "Kept", "--queues", "1", "--force", "--dry-run", "-o", "json")).Json;
-        Assert.Equal([1, 1], effect.GetProperty("lostQueues").EnumerateArray().Select(static queue => queue.GetProperty("unreadableMessages").GetInt32()));
+        Assert.Equal([1, 1], effect.GetProperty("lostQueues").EnumerateArray()
+            .Select(static queue => queue.GetProperty("unreadableMessages").GetInt32()));
         Assert.Equal(4, (await Server.GetMessagesAsync("Kept", TestContext.Current.CancellationToken)).Count);
     }
 

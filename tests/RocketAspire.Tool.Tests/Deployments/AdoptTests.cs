@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>adopt</c> on a running cluster of the engine.</summary>
-public sealed class AdoptTests : IDisposable
+public sealed class AdoptTests(SharedCluster cluster) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
@@ -56,9 +56,7 @@ public sealed class AdoptTests : IDisposable
     [InlineData("--", "files", "leave one out")]
     public async Task What_contradicts_the_cluster_is_refused_and_writes_nothing(string option, string value, string words)
     {
-        await using var server = await RocketMQTestServer.StartAsync(new(), Token);
-
-        var run = await ToolRun.OfAsync("adopt", "-n", server.ConnectionString, "--output-path", _folder["out"], option, value);
+        var run = await ToolRun.OfAsync("adopt", "-n", cluster.Server.ConnectionString, "--output-path", _folder["out"], option, value);
 
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains(words, run.Errors, StringComparison.Ordinal);
