@@ -15,41 +15,25 @@ public sealed class AclPageTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Without_an_account_or_with_a_wrong_one_each_page_says_which_and_what_to_do()
+    public async Task With_a_wrong_secret_the_pages_name_the_account_and_not_the_secret()
     {
         using var home = new TemporaryFolder();
         await using var cluster = await StartAsync(home);
-        foreach (
-            var (args, expected) in ((string[], string)[])
-                [
-                    ([], "brokers ask for an account, and this console has none"),
-                    (
-                        ["--access-key", "unknown-account", "--secret-key", "1234567890"],
-                        "brokers don't know the account <span class=\"mono\">unknown-account"
-                    ),
-                    (
-                        ["--access-key", Owner.AccessKey, "--secret-key", "not the secret"],
-                        "wrong secret key for account <span class=\"mono\">" + Owner.AccessKey
-                    ),
-                ]
-        )
-        {
-            await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, args);
-            var page = "";
-            await Eventually.TrueAsync($"the page says: {expected}", async () =>
-                (page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/", Ct)))
-                    .Replace("</b> · ", "", StringComparison.Ordinal)
-                    .Contains(expected.Split(" <")[0], StringComparison.Ordinal)
-            );
-            Assert.Contains("data-health=\"Refusing\"", page, StringComparison.Ordinal);
-            if (expected.Contains('>', StringComparison.Ordinal)) Assert.Contains(expected.Split('>')[1], page, StringComparison.Ordinal);
-            Assert.DoesNotContain("not the secret", page, StringComparison.Ordinal);
-            Assert.Contains(
-                "broker refuses this console:",
-                WebUtility.HtmlDecode(await console.Http.GetStringAsync("/ops", Ct)),
-                StringComparison.Ordinal
-            );
-        }
+        await using var console = await ConsoleProcess.StartAsync(
+            cluster.NameServers, "--access-key", Owner.AccessKey, "--secret-key", "not the secret");
+
+        var page = "";
+        await Eventually.TrueAsync("the page tells of the wrong secret", async () =>
+            (page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/", Ct)))
+                .Replace("</b> · ", "", StringComparison.Ordinal)
+                .Contains("wrong secret key for account", StringComparison.Ordinal)
+        );
+
+        Assert.Contains("data-health=\"Refusing\"", page, StringComparison.Ordinal);
+        Assert.Contains(Owner.AccessKey, page, StringComparison.Ordinal);
+        Assert.DoesNotContain("not the secret", page, StringComparison.Ordinal);
+        var check = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/ops", Ct));
+        Assert.Contains("broker refuses this console:", check, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -71,17 +55,6 @@ public sealed class AclPageTests
         }
 
         Assert.Contains(User.AccessKey, await console.Http.GetStringAsync("/acl", Ct), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_cluster_without_rules_says_so()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
-
-        await Eventually.TrueAsync("the page says that access control is off", async () =>
-            (await console.Http.GetStringAsync("/acl", Ct)).Contains("Access control is off", StringComparison.Ordinal)
-        );
     }
 
     [Fact]

@@ -63,8 +63,10 @@ public sealed class AxeTests
         // Runs the script through the debugger, because the page's security policy blocks script tags.
         await page.EvaluateAsync(axe);
         var result = await page.EvaluateAsync<JsonElement>("""
-            () => axe.run(document, { resultTypes: ['violations'] }).then(r => r.violations.filter(v => v.impact === 'serious' || v.impact === 'critical')
-                .map(v => `${v.id}: ${v.nodes.slice(0, 3).map(n => n.target.join(' ') + ' ' + n.html.slice(0, 160) + ' ' + (n.any[0]?.message ?? '').slice(0, 140)).join(' | ')}`))
+            () => axe.run(document, { resultTypes: ['violations'] }).then(r => r.violations
+                .filter(v => v.impact === 'serious' || v.impact === 'critical')
+                .map(v => `${v.id}: ${v.nodes.slice(0, 3).map(n => n.target.join(' ') + ' ' + n.html.slice(0, 160) + ' '
+                    + (n.any[0]?.message ?? '').slice(0, 140)).join(' | ')}`))
             """);
         found.AddRange(result.EnumerateArray().Select(violation => $"{where}: {violation.GetString()}"));
     }

@@ -21,7 +21,8 @@ public sealed class ClusterAddressTests
             $$"""{"clusters":[{"name":"second","namesrv":"{{second.NameServers}}"},{"name":"down","namesrv":"127.0.0.1:1"}]}""",
             Ct
         );
-        await using var console = await ConsoleProcess.StartAsync(first.NameServers, "--settings", folder["settings.json"], "--poll", "0.5");
+        await using var console = await ConsoleProcess.StartAsync(
+            first.NameServers, "--settings", folder["settings.json"], "--poll", "0.5");
         using var visitor = new Visitor(console.Url);
 
         await Eventually.TrueAsync("the topics of both clusters", async () =>

@@ -16,7 +16,8 @@ public sealed class FindingTests
     {
         await using var data = await SampleData.StartAsync();
         await using var producer = await RocketMQProducer.StartAsync(data.Cluster.Producer("bank"), Ct);
-        var paid = await producer.SendAsync(new RocketMQMessage("payments", Encoding.UTF8.GetBytes("paid 火箭")) { Keys = [SampleData.Key] }, Ct);
+        var paid = await producer.SendAsync(
+            new RocketMQMessage("payments", Encoding.UTF8.GetBytes("paid 火箭")) { Keys = [SampleData.Key] }, Ct);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         var client = (await data.Cluster.Admin.Groups.GetConnectionsAsync(SampleData.Group, Ct))!.Connections[0].ClientId;
 

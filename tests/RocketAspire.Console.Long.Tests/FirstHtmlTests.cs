@@ -20,6 +20,7 @@ public sealed class FirstHtmlTests(SharedConsole shared) : IClassFixture<SharedC
         await shared.ShowsAsync("/consumers", SampleData.Group, "audit");
         await shared.ShowsAsync("/consumers/" + SampleData.Group, SampleData.Topic, "Clustering|CLUSTERING");
         await shared.ShowsAsync("/producers", "shop");
+        await shared.ShowsAsync("/acl", "Access control is off");
         await shared.ShowsAsync($"/messages?topic={SampleData.Topic}&key={SampleData.Key}", Data.MessageId, SampleData.Key);
         await shared.ShowsAsync(MessagePage, "火箭", "region", SampleData.Group, "Consumed|NotConsumed");
         await shared.ShowsAsync($"/messages?id={Data.OffsetMessageId}", "火箭");

@@ -1,19 +1,13 @@
 using System.Net;
 using RocketAspire.Client;
-using RocketAspire.Operations.Lag;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>Why a consumer group lags.</summary>
 public sealed class LagPageTests
 {
-    private static readonly DateTimeOffset Now = new(2026, 1, 31, 12, 0, 0, TimeSpan.Zero);
-    private static readonly ConsumerConnections Connected = new() { Connections = [new("a", "127.0.0.1:5", "JAVA", 409)] };
-
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -46,17 +40,8 @@ public sealed class LagPageTests
         var holder = (await data.Cluster.Admin.Groups.GetConnectionsAsync("hanging", Ct))!.Connections.Single().ClientId;
         Assert.Contains(holder, page, StringComparison.Ordinal);
         Assert.Contains("The first message that the group has not consumed", page, StringComparison.Ordinal);
-        Assert.Contains("No broker knows a group of this name.", await console.Http.GetStringAsync("/consumers/nobody", Ct), StringComparison.Ordinal);
+        Assert.Contains("No broker knows a group of this name.",
+            await console.Http.GetStringAsync("/consumers/nobody", Ct), StringComparison.Ordinal);
         await end.CancelAsync();
     }
-
-    private static GroupLag Lag(params QueueLag[] queues) =>
-        new() { At = Now, Clients = Connected, Queues = queues, Members = [new("a", new() { Queues = [new(queues[0].Queue, new())] })] };
-
-    private static QueueLag Queue(long stored, long consumed, string? holder, int id = 0) =>
-        new(new WireQueue("orders", "broker-a", id), new(stored, consumed, Now.AddMinutes(-9).ToUnixTimeMilliseconds()))
-        {
-            WaitsSince = Now.AddMinutes(-9),
-            Holders = holder is null ? [] : [holder],
-        };
 }

@@ -70,7 +70,8 @@ public sealed partial class ListFiguresTests
         await ShowsAsync(console, "/clusters", @"default \S+ writes stopped ");
 
         await data.Cluster.StopBrokerAsync("broker-b");
-        await ShowsAsync(console, "/consumers", @"shipping .*? connected ≥ \d+ ", @"audit orders not known the figures lack .*? broker-b \? ");
+        await ShowsAsync(console, "/consumers", @"shipping .*? connected ≥ \d+ ",
+            @"audit orders not known the figures lack .*? broker-b \? ");
         await ShowsAsync(console, "/consumers", @"have messages: orders ≥ \d+ ", "neither read nor written: broker-b");
         await ShowsAsync(console, "/topics", @"orders .*? ≥ \d+ ");
         var metrics = await ShowsAsync(console, MetricsEndpoint.Path, "cluster_healthy{cluster=\"default\"} 0", "broker=\"broker-b\"} 0");

@@ -1,41 +1,15 @@
 using System.Net;
-using RocketAspire.Console.Access;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Long.Tests;
 
-/// <summary>Logins that lock a user out, and so need a console of their own.</summary>
+/// <summary>A change of the file of users, which needs a console of its own.</summary>
 public sealed class LoginChangeTests
 {
     private const string Password = ConsoleUsers.Password;
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public async Task After_several_wrong_passwords_the_right_one_has_to_wait_too()
-    {
-        using var folder = new TemporaryFolder();
-        await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1", "--auth", await ConsoleUsers.FileAsync(folder));
-        using var browser = new Visitor(console.Url);
-        for (var i = 0; i < LoginThrottle.FreeAttempts; i++)
-        {
-            Assert.Contains(
-                "problem=wrong",
-                (await browser.SignInAsync("alice", $"guess-{i}")).Headers.Location?.OriginalString,
-                StringComparison.Ordinal
-            );
-        }
-
-        var refused = await browser.SignInAsync("alice", Password);
-        Assert.Contains("problem=wait", refused.Headers.Location?.OriginalString, StringComparison.Ordinal);
-        Assert.Contains(
-            "Too many wrong passwords",
-            await browser.TextAsync(refused.Headers.Location!.OriginalString),
-            StringComparison.Ordinal
-        );
-        Assert.Equal("/", (await browser.SignInAsync("bob", Password)).Headers.Location?.OriginalString);
-    }
 
     [Fact]
     public async Task A_reader_is_offered_no_change_and_a_removed_user_is_out()

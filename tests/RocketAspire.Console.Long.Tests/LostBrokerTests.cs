@@ -23,12 +23,14 @@ public sealed class LostBrokerTests
             await Eventually.TrueAsync("both brokers in the metrics", async () =>
                 (await console.Http.GetStringAsync("/metrics", Ct)).Split("rocketmq_console_broker_up{").Length == 3
             );
-            await Eventually.TrueAsync("a state file with both brokers", () => ReadState(folder)?.Contains("broker-b", StringComparison.Ordinal) ?? false);
+            await Eventually.TrueAsync("a state file with both brokers", () =>
+                ReadState(folder)?.Contains("broker-b", StringComparison.Ordinal) ?? false);
             await cluster.StopBrokerAsync("broker-b");
             await Eventually.TrueAsync("a notification", () => !receiver.Requests.IsEmpty);
             var link = ProblemsOf(receiver.Requests.First()).First().GetProperty("url").GetString()!;
             Assert.Contains("broker-a", await console.Http.GetStringAsync(link, Ct), StringComparison.Ordinal);
-            await Eventually.TrueAsync("a state file without waiting notifications", () => ReadState(folder)!.Contains("\"pending\":[]", StringComparison.Ordinal));
+            await Eventually.TrueAsync("a state file without waiting notifications", () =>
+                ReadState(folder)!.Contains("\"pending\":[]", StringComparison.Ordinal));
         }
 
         await using (await ConsoleProcess.StartAsync(cluster.NameServers, switches))
@@ -57,5 +59,7 @@ public sealed class LostBrokerTests
         """, Ct);
 
     private static string? ReadState(TemporaryFolder folder) =>
-        Directory.Exists(folder["data"]) && Directory.GetFiles(folder["data"], "alerts-*.json") is [var file] ? File.ReadAllText(file) : null;
+        Directory.Exists(folder["data"]) && Directory.GetFiles(folder["data"], "alerts-*.json") is [var file]
+            ? File.ReadAllText(file)
+            : null;
 }

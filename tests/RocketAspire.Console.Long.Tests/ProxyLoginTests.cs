@@ -34,7 +34,8 @@ public sealed class ProxyLoginTests
         var answer = await browser.SignInAsync("alice", Password, "/dashboard");
 
         Assert.Equal("/dashboard", answer.Headers.Location?.OriginalString);
-        var cookie = answer.Headers.GetValues("Set-Cookie").Single(static c => c.StartsWith("rocketaspire-session", StringComparison.Ordinal));
+        var cookie = answer.Headers.GetValues("Set-Cookie")
+            .Single(static c => c.StartsWith("rocketaspire-session", StringComparison.Ordinal));
         Assert.Contains("; secure", cookie, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("Sign out", await browser.TextAsync("/", ("Cookie", cookie.Split(';')[0])), StringComparison.Ordinal);
     }
@@ -52,9 +53,13 @@ public sealed class ProxyLoginTests
         );
         using var guesser = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.7");
         using var alice = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.8");
-        for (var i = 0; i < LoginThrottle.FreeAttempts; i++) await guesser.SignInAsync("alice", $"guess-{i}");
+        for (var i = 0; i < LoginThrottle.FreeAttempts; i++)
+            Assert.Contains("problem=wrong", (await guesser.SignInAsync("alice", $"guess-{i}")).Headers.Location?.OriginalString);
 
-        Assert.Contains("problem=wait", (await guesser.SignInAsync("alice", Password)).Headers.Location?.OriginalString, StringComparison.Ordinal);
+        var refused = (await guesser.SignInAsync("alice", Password)).Headers.Location!.OriginalString;
+        Assert.Contains("problem=wait", refused, StringComparison.Ordinal);
+        Assert.Contains("Too many wrong passwords", await guesser.TextAsync(refused), StringComparison.Ordinal);
+        Assert.Equal("/", (await guesser.SignInAsync("bob", Password)).Headers.Location?.OriginalString);
         Assert.Equal("/", (await alice.SignInAsync("alice", Password)).Headers.Location?.OriginalString);
     }
 

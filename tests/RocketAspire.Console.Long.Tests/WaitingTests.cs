@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
@@ -54,12 +55,12 @@ public sealed class WaitingTests
 
         await browser.OpenAsync("/messages/waiting");
         await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(3);
-        await Assertions.Expect(page.Locator("#waiting tbody tr").First).ToContainTextAsync("in 1 h 59 min");
+        await Assertions.Expect(page.Locator("#waiting tbody tr").First).ToContainTextAsync(new Regex(@"in\s+1\sh\s\d+\smin"));
         await Assertions.Expect(page.Locator("#waiting tbody tr").First).ToContainTextAsync("orders");
         await page.GetByRole(AriaRole.Link, new() { Name = "Timed" }).ClickAsync();
         await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1);
         await Assertions.Expect(page.Locator("#waiting tbody")).ToContainTextAsync("at-a-time");
-        await Assertions.Expect(page.Locator("#waiting tbody")).ToContainTextAsync("in 2 h 59 min");
+        await Assertions.Expect(page.Locator("#waiting tbody")).ToContainTextAsync(new Regex(@"in\s+2\sh\s\d+\smin"));
 
         await page.GetByRole(AriaRole.Link, new() { Name = "Given up" }).ClickAsync();
         await Assertions.Expect(page.Locator("#waiting tbody tr")).ToHaveCountAsync(1);

@@ -29,7 +29,8 @@ public sealed partial class ClustersTests
         settings.Change(now => now with { Clusters = [now.Clusters[0], now.Clusters[1] with { Tls = true }] });
         Assert.Same(first, list.First);
         Assert.NotSame(prod, list.Find("prod"));
-        await Eventually.TrueAsync("an open page of the former cluster tells its end", () => prod.Poller.Current.Problem is ClusterRemovedException);
+        await Eventually.TrueAsync("an open page of the former cluster tells its end", () =>
+            prod.Poller.Current.Problem is ClusterRemovedException);
 
         settings.Change(now => now with { Clusters = [now.Clusters[1]] });
         Assert.Equal("prod", list.First.Name);

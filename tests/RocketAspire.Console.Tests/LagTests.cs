@@ -248,7 +248,8 @@ public sealed class LagTests
         string[] handler = ["java.lang.Thread.sleep(Native Method)", "shop.Billing.consumeMessage(Billing.java:31)"];
         var report = Thread("ConsumeMessageThread_billing_1", handler)
             + Thread("ConsumeMessageThread_billing_2", handler)
-            + Thread("ConsumeMessageThread_billing_3", "sun.misc.Unsafe.park(Native Method)", "java.util.concurrent.ThreadPoolExecutor.getTask(ThreadPoolExecutor.java:1)")
+            + Thread("ConsumeMessageThread_billing_3", "sun.misc.Unsafe.park(Native Method)",
+                "java.util.concurrent.ThreadPoolExecutor.getTask(ThreadPoolExecutor.java:1)")
             + Thread("main", "shop.Main.consume(Main.java:1)");
 
         var thread = Assert.Single(ThreadStack.FindHandlers(report));

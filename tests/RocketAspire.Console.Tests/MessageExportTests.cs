@@ -152,7 +152,8 @@ public sealed class MessageExportTests
         var range = TimeRange.Parse(hours, from, to, TimeRange.Day);
 
         Assert.Equal(choice, range.Choice);
-        Assert.True(range.At(DateTimeOffset.UtcNow).To > DateTimeOffset.UtcNow.AddSeconds(-1));
+        var now = DateTimeOffset.UtcNow;
+        Assert.True(range.At(now).To > now.AddSeconds(-1));
     }
 
     private static async Task<string> WriteAsync(ExportFormat format, params MessageRecord[] messages)

@@ -82,7 +82,8 @@ public sealed partial class ProblemTrackerTests
     {
         After(0, WithBacklog(500));
         Assert.Single(After(60, WithBacklog(500)));
-        var silent = Healthy with { Groups = [Group("broker-a", Node("broker-a", 0, "10.0.0.2:10911", BrokerHealth.Silent)), Healthy.Groups[1]] };
+        var master = Node("broker-a", 0, "10.0.0.2:10911", BrokerHealth.Silent);
+        var silent = Healthy with { Groups = [Group("broker-a", master), Healthy.Groups[1]] };
         After(5, silent);
         var lost = After(60, silent);
         Assert.Equal(["broker-a", "broker-a (2)"], lost.Select(static report => report.Problem.Subject));
@@ -257,7 +258,8 @@ public sealed partial class ProblemTrackerTests
 
     private static BrokerGroupState Group(string name, params BrokerState[] nodes) => new("DefaultCluster", name, nodes);
 
-    private static BrokerState Node(string group, long id, string address, BrokerHealth health = BrokerHealth.Up, string disk = "0.4") => new()
+    private static BrokerState Node(
+        string group, long id, string address, BrokerHealth health = BrokerHealth.Up, string disk = "0.4") => new()
     {
         Cluster = "DefaultCluster",
         Group = group,
