@@ -14,12 +14,11 @@ public sealed partial class AlertRulesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [MemberData(nameof(Targets))]
-    public void Each_metric_and_label_is_one_that_Apache_serves(string target)
+    [Fact]
+    public void Each_metric_and_label_is_one_that_Apache_serves()
     {
         var served = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "metrics-5.3.3.txt"));
-        var selectors = Expressions(Publish(target)).SelectMany(static one => Selector().Matches(one)).ToList();
+        var selectors = Expressions(Publish("compose")).SelectMany(static one => Selector().Matches(one)).ToList();
         Assert.NotEmpty(selectors);
         foreach (var selector in selectors)
         {

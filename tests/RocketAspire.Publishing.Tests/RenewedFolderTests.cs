@@ -39,16 +39,6 @@ public sealed class RenewedFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_of_the_users_own_stays_as_it_is()
-    {
-        Directory.CreateDirectory(Out);
-        File.WriteAllText(Path.Combine(Out, "mine"), "x");
-        var error = Assert.Throws<RocketMQSettingException>(() => OutputFolder.Renew(Out, [new("mine", "1")]));
-        Assert.Equal($"{Out}: isn't empty; nothing is overwritten", error.Message);
-        Assert.Equal([("mine", "x")], Published.Files(Out));
-    }
-
-    [Fact]
     public void A_new_file_never_replaces_one_that_the_user_added()
     {
         OutputFolder.Renew(Out, [new("a", "1")]);

@@ -42,7 +42,8 @@ public sealed class ContainerScriptsTests : IDisposable
         File.WriteAllText(_folder["namesrv.conf"], $"listenPort={servers}\nbindAddress=127.0.0.1\nkvConfigPath={_folder["kv.json"]}\n");
         File.WriteAllText(
             _folder["broker.conf"],
-            $"brokerName=broker-a\nbrokerIP2=127.0.0.2\nnamesrvAddr=127.0.0.1:{servers}\nlistenPort={brokers}\nbindAddress=127.0.0.1\nstorePathRootDir={_folder["store"]}\n"
+            $"brokerName=broker-a\nbrokerIP2=127.0.0.2\nnamesrvAddr=127.0.0.1:{servers}\nlistenPort={brokers}\n"
+                + $"bindAddress=127.0.0.1\nstorePathRootDir={_folder["store"]}\n"
         );
         using var server = Start("mqnamesrv", "namesrv.conf");
         using var broker = Start("mqbroker", "broker.conf");

@@ -19,7 +19,7 @@ public sealed partial class ComposeTests : IDisposable
     [InlineData("controller")]
     [InlineData("dledger")]
     [InlineData("single")]
-    public void What_a_service_names_is_there(string topology)
+    public void What_a_service_names_is_there_and_only_this_machine_reaches_its_ports(string topology)
     {
         var file = Publish("--topology", topology);
         Assert.All(file.Services.Values, s =>
@@ -36,6 +36,8 @@ public sealed partial class ComposeTests : IDisposable
         Assert.Empty(Published.Files(_folder["out/conf"]).Select(f => "./conf/" + f.Path).Except(mounts.Select(m => m[0])));
         var ports = file.Services.Values.SelectMany(s => s.Ports).ToList();
         Assert.Equal(ports.Distinct(), ports);
+        Assert.NotEmpty(ports);
+        Assert.All(ports, port => Assert.StartsWith("127.0.0.1:", port, StringComparison.Ordinal));
         Assert.All(file.Services.Where(s => s.Key != "prepare"), s =>
         {
             Assert.Equal("CMD", s.Value.Healthcheck!.Test[0]);
@@ -66,17 +68,6 @@ public sealed partial class ComposeTests : IDisposable
         Assert.Equal("rocketmq-cluster", proxy.RootElement.GetProperty("rocketMQClusterName").GetString());
         Assert.Equal(["127.0.0.1:8182:8082"], file.Services["dashboard"].Ports);
         Assert.Equal("namesrv-1:9976;namesrv-2:9977", file.Services["dashboard"].Environment["ROCKETMQ_CONFIG_NAMESRVADDRS_0"]);
-    }
-
-    [Theory]
-    [InlineData("2m-2s-sync")]
-    [InlineData("controller")]
-    [InlineData("dledger")]
-    public void Without_a_host_only_this_machine_reaches_the_ports(string topology)
-    {
-        var ports = Publish("--topology", topology).Services.Values.SelectMany(s => s.Ports).ToList();
-        Assert.NotEmpty(ports);
-        Assert.All(ports, port => Assert.StartsWith("127.0.0.1:", port, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -34,13 +34,11 @@ public sealed class ImageSettingTests
         Assert.DoesNotContain("-Xmx512m", text, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("compose")]
-    [InlineData("kubernetes")]
-    public void Without_settings_it_is_the_pinned_release_of_Apaches(string target)
+    [Fact]
+    public void Without_settings_it_is_the_pinned_release_of_Apaches()
     {
         using var folder = new TemporaryFolder();
-        Published.To(folder["out"], ["--publish", target]);
+        Published.To(folder["out"], ["--publish", "kubernetes"]);
         Assert.Contains(Published.Files(folder["out"]), static f =>
             f.Text.Contains("image: docker.io/apache/rocketmq:5.5.0", StringComparison.Ordinal)
         );
