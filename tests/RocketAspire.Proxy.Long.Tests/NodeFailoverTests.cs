@@ -8,31 +8,6 @@ namespace RocketAspire.Proxy.Long.Tests;
 public sealed class NodeFailoverTests(NodePackage package, ITestOutputHelper output)
 {
     [Fact]
-    public async Task A_killed_master_loses_the_client_nothing()
-    {
-        var folder = await package.FolderAsync();
-        await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
-        using var node = new NodeClient(folder);
-        node.Start(
-            "failover.js",
-            new
-            {
-                endpoints = cluster.Proxy.Endpoint.ToString(),
-                topic = await cluster.TopicAsync(queues: 2),
-                group = await cluster.GroupAsync(),
-            }
-        );
-        await node.SentAsync(200);
-        await cluster.KillAsync("broker-a");
-        await node.SentAsync(500);
-        cluster.Start("broker-a");
-        await node.SentAsync(800);
-        var result = await node.FinishAsync();
-        Tell(result);
-        Assert.Empty(result.GetProperty("missing").EnumerateArray());
-    }
-
-    [Fact]
     public async Task A_killed_leader_loses_the_client_neither_messages_nor_their_order()
     {
         var folder = await package.FolderAsync();

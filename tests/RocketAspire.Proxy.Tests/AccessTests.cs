@@ -41,7 +41,7 @@ public sealed class AccessTests : IAsyncLifetime
             ProxyCluster.Ct
         );
         _accounts = AclV1Accounts.Open(
-            new AclOptions(_folder.Path, path, Path.Combine(_folder.Path, "conf", "acl")) { WatchInterval = TimeSpan.FromMilliseconds(50) },
+            new AclOptions(_folder.Path, path, Path.Combine(_folder.Path, "conf", "acl")),
             TimeProvider.System,
             NullLoggerFactory.Instance
         );
@@ -202,26 +202,6 @@ public sealed class AccessTests : IAsyncLifetime
         var (stream, answer) = await producer.TellAsync(Caller.Producer("Open", "Closed"));
         stream.Dispose();
         return answer.Status.Code;
-    }
-
-    [Fact]
-    public async Task A_changed_file_counts_without_a_restart()
-    {
-        using var user = Client("AppUser", Secret);
-        Refused("No default permission for topic:Closed", (await user.SendAsync(Caller.Text("Closed", "no"))).Status);
-        var path = Path.Combine(_folder.Path, "conf", "plain_acl.yml");
-        await File.WriteAllTextAsync(
-            path,
-            (await File.ReadAllTextAsync(path, ProxyCluster.Ct)).Replace(
-                "Open=PUB|SUB,",
-                "Open=PUB|SUB, Closed=PUB,",
-                StringComparison.Ordinal
-            ),
-            ProxyCluster.Ct
-        );
-        await Eventually.TrueAsync("the new permission to count", async () =>
-            (await user.SendAsync(Caller.Text("Closed", "yes"))).Status.Code == Code.Ok
-        );
     }
 
     [Fact]

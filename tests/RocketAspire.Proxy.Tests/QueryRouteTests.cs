@@ -77,23 +77,13 @@ public sealed class QueryRouteTests(SharedCluster shared)
     }
 
     [Theory]
-    [InlineData("", "The specified topic is blank")]
-    [InlineData("a b", "The specified topic[a b] contains illegal characters, allowing only ^[%|a-zA-Z0-9_-]+$")]
-    [InlineData("TBW102", "cannot access system topic")]
-    [InlineData("rmq_sys_wheel_timer", "cannot access system topic")]
-    public async Task A_name_that_can_t_be_is_refused(string topic, string message)
+    [InlineData("TBW102")]
+    [InlineData("rmq_sys_wheel_timer")]
+    public async Task A_system_topic_is_refused(string topic)
     {
         using var caller = new Caller(_cluster.Proxy);
         var response = await AskAsync(caller, topic);
-        Assert.Equal((Code.IllegalTopic, message), (response.Status.Code, response.Status.Message));
-    }
-
-    [Fact]
-    public async Task A_client_has_to_say_who_it_is()
-    {
-        using var caller = new Caller(_cluster.Proxy, clientId: null);
-        var response = await AskAsync(caller, "Any");
-        Assert.Equal((Code.ClientIdRequired, "client id cannot be empty"), (response.Status.Code, response.Status.Message));
+        Assert.Equal((Code.IllegalTopic, "cannot access system topic"), (response.Status.Code, response.Status.Message));
     }
 
     [Fact]

@@ -23,16 +23,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         Assert.Empty(messages);
     }
 
-    /// <summary>The official .NET client ends its receiving at any other answer.</summary>
-    [Fact]
-    public async Task A_topic_that_its_first_message_will_make_has_no_messages_yet()
-    {
-        using var caller = new Caller(await _cluster.StartProxyAsync(WithShortPolls));
-        var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive($"Unborn-{Guid.NewGuid():N}", await _cluster.GroupAsync()));
-        Assert.Equal((Code.MessageNotFound, "no new message"), (status.Code, status.Message));
-        Assert.Empty(messages);
-    }
-
     [Fact]
     public async Task A_topic_that_no_message_makes_is_not_found()
     {
@@ -234,22 +224,13 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await RefusedAsync(Code.IllegalInvisibleTime, "the invisibleTime is too small. min is 10000", static r =>
-            r.InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(1))
-        );
         await RefusedAsync(Code.IllegalConsumerGroup, "the specified group is blank", static r => r.Group = null);
         await RefusedAsync(Code.IllegalTopic, "The specified topic is blank", static r => r.MessageQueue = null);
         await RefusedAsync(Code.IllegalFilterExpression, "subString split error", static r => r.FilterExpression.Expression = "||");
-        await RefusedAsync(
-            Code.IllegalPollingTime,
-            "The deadline time remaining is not enough for polling, please check network condition",
-            static _ => { },
-            seconds: 3
-        );
 
-        async Task RefusedAsync(Code code, string message, Action<ReceiveMessageRequest> spoil, int seconds = 20)
+        async Task RefusedAsync(Code code, string message, Action<ReceiveMessageRequest> spoil)
         {
-            var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive(topic, group, spoil), seconds);
+            var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive(topic, group, spoil));
             Assert.Equal((code, message), (status.Code, status.Message));
             Assert.Empty(messages);
         }

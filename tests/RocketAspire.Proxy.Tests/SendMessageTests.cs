@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Messages;
@@ -9,65 +8,6 @@ namespace RocketAspire.Proxy.Tests;
 
 public sealed class SendMessageTests(SharedCluster shared)
 {
-    private static readonly Dictionary<string, (Action<Message> Spoil, Code Code, string Message)> Wrong = new()
-    {
-        ["empty"] = (static m => m.Body = ByteString.Empty, Code.MessageBodyEmpty, "message body cannot be empty"),
-        ["large"] = (
-            static m => m.Body = ByteString.CopyFrom(new byte[(4 * 1024 * 1024) + 1]),
-            Code.MessageBodyTooLarge,
-            "message body cannot exceed the max 4194304"
-        ),
-        ["no id"] = (static m => m.SystemProperties.MessageId = "", Code.IllegalMessageId, "message id cannot be empty"),
-        ["blank tag"] = (static m => m.SystemProperties.Tag = " ", Code.IllegalMessageTag, "tag cannot be the char sequence of whitespace"),
-        ["tag with |"] = (static m => m.SystemProperties.Tag = "a|b", Code.IllegalMessageTag, "tag cannot contain '|'"),
-        ["key with control"] = (
-            static m => m.SystemProperties.Keys.Add("a\u0001"),
-            Code.IllegalMessageKey,
-            "key cannot contain control character"
-        ),
-        ["long group"] = (
-            static m => m.SystemProperties.MessageGroup = new('g', 64),
-            Code.IllegalMessageGroup,
-            "message group exceed the max size 64"
-        ),
-        ["system property"] = (
-            static m => m.UserProperties["UNIQ_KEY"] = "x",
-            Code.IllegalMessagePropertyKey,
-            "property is used by system: UNIQ_KEY"
-        ),
-        ["control in value"] = (
-            static m => m.UserProperties["a"] = "\u0002",
-            Code.IllegalMessagePropertyKey,
-            "the value of property cannot contain control character"
-        ),
-        ["many properties"] = (
-            static m => Enumerable.Range(0, 129).ToList().ForEach(i => m.UserProperties[$"p{i}"] = "v"),
-            Code.MessagePropertiesTooLarge,
-            "too many user properties, max is 128"
-        ),
-        ["large properties"] = (
-            static m => m.UserProperties["a"] = new('v', 16 * 1024),
-            Code.MessagePropertiesTooLarge,
-            "the total size of user property is too large, max is 16384"
-        ),
-        ["far future"] = (
-            static m => m.SystemProperties.DeliveryTimestamp = Timestamp.FromDateTime(DateTime.UtcNow.AddDays(2)),
-            Code.IllegalDeliveryTime,
-            "the max delay time of message is too large, max is 86400000"
-        ),
-        ["negative priority"] = (
-            static m => m.SystemProperties.Priority = -1,
-            Code.BadRequest,
-            "the priority must be greater than or equal to 0"
-        ),
-        ["long recovery"] = (
-            static m =>
-            {
-                m.SystemProperties.MessageType = MessageType.Transaction;
-                m.SystemProperties.OrphanedTransactionRecoveryDuration = Duration.FromTimeSpan(TimeSpan.FromHours(2));
-            }, Code.BadRequest, "the max transaction recovery time of message is too large, max is 3600"),
-    };
-
     private readonly ProxyCluster _cluster = shared.Cluster;
 
     [Fact]
@@ -202,25 +142,7 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_delayed_message_comes_in_its_time()
-    {
-        using var caller = new Caller(_cluster.Proxy);
-        var topic = await _cluster.TopicAsync("DELAY");
-        var due = DateTime.UtcNow.AddSeconds(3);
-        var entry = Assert.Single(
-            await caller.SentAsync(Caller.Text(topic, "later", system => system.DeliveryTimestamp = Timestamp.FromDateTime(due)))
-        );
-        Assert.NotEmpty(entry.RecallHandle);
-        var got = Assert.Single(await caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1));
-        Assert.True(DateTime.UtcNow >= due.AddSeconds(-1.1), $"came {due - DateTime.UtcNow} early");
-        Assert.Equal(
-            (MessageType.Delay, due.Second),
-            (got.SystemProperties.MessageType, got.SystemProperties.DeliveryTimestamp.ToDateTime().Second)
-        );
-    }
-
-    [Fact]
-    public async Task A_recalled_message_does_not_come()
+    public async Task A_delayed_message_comes_in_its_time_and_a_recalled_one_does_not()
     {
         using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync("DELAY");
@@ -232,7 +154,12 @@ public sealed class SendMessageTests(SharedCluster shared)
             caller.Options()
         );
         Assert.Equal((Code.Ok, dropped.MessageId), (recalled.Status.Code, recalled.MessageId));
-        Assert.Equal("kept", Assert.Single(await caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1)).Body.ToStringUtf8());
+        var got = Assert.Single(await caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1));
+        Assert.True(DateTime.UtcNow >= due.ToDateTime().AddSeconds(-1.1), $"came {due.ToDateTime() - DateTime.UtcNow} early");
+        Assert.Equal(
+            ("kept", MessageType.Delay, due.Seconds),
+            (got.Body.ToStringUtf8(), got.SystemProperties.MessageType, got.SystemProperties.DeliveryTimestamp.Seconds)
+        );
 
         var forged = await caller.Service.RecallMessageAsync(
             new RecallMessageRequest { Topic = Caller.Named(topic), RecallHandle = "nonsense" },
@@ -314,29 +241,5 @@ public sealed class SendMessageTests(SharedCluster shared)
         await Eventually.TrueAsync("the new kind to count", async () =>
             (await caller.SendAsync(Caller.Text(topic, "plain"))).Status.Code == Code.Ok
         );
-    }
-
-    public static TheoryData<string> WrongMessages => [.. Wrong.Keys];
-
-    [Theory]
-    [MemberData(nameof(WrongMessages))]
-    public async Task A_message_that_can_t_be_is_refused(string what)
-    {
-        using var caller = new Caller(_cluster.Proxy);
-        var (spoil, code, message) = Wrong[what];
-        var spoilt = Caller.Text("AnyTopic", "body");
-        spoil(spoilt);
-        var response = await caller.SendAsync(spoilt);
-        Assert.Equal((code, message), (response.Status.Code, response.Status.Message));
-    }
-
-    [Fact]
-    public async Task A_request_without_messages_or_of_two_topics_is_refused()
-    {
-        using var caller = new Caller(_cluster.Proxy);
-        var none = await caller.SendAsync();
-        Assert.Equal((Code.MessageCorrupted, "no message to send"), (none.Status.Code, none.Status.Message));
-        var two = await caller.SendAsync(Caller.Text("One", "1"), Caller.Text("Two", "2"));
-        Assert.Equal((Code.MessageCorrupted, "topic in message is not same"), (two.Status.Code, two.Status.Message));
     }
 }

@@ -7,7 +7,7 @@ using RocketAspire.Proxy.Listening;
 namespace RocketAspire.Proxy.Tests;
 
 /// <summary>Clients whose gRPC names all proxies as a call's host.</summary>
-public sealed class SeveralProxiesTests
+public sealed class SeveralProxiesTests(SharedCluster shared)
 {
     private const string Several = "127.0.0.1:8081,127.0.0.1:8082";
     private const byte Headers = 1;
@@ -19,9 +19,8 @@ public sealed class SeveralProxiesTests
     [Fact]
     public async Task A_call_to_several_hosts_is_answered()
     {
-        await using var cluster = await ProxyCluster.StartAsync(brokers: 1);
         using var client = new TcpClient();
-        await client.ConnectAsync(cluster.Proxy.Endpoint, Ct);
+        await client.ConnectAsync(shared.Cluster.Proxy.Endpoint, Ct);
         var stream = client.GetStream();
         // SETTINGS, a call's headers, and its empty message as the end.
         await stream.WriteAsync(

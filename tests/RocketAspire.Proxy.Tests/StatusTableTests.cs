@@ -146,6 +146,13 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
             ("a tag with a bar", static m => m.SystemProperties.Tag = "a|b"),
             ("a tag with a control character", static m => m.SystemProperties.Tag = "a\u0001"),
             ("a key of blanks", static m => m.SystemProperties.Keys.Add(" ")),
+            ("a key with a control character", static m => m.SystemProperties.Keys.Add("a\u0001")),
+            ("a negative priority", static m => m.SystemProperties.Priority = -1),
+            ("a recovery time of two hours", static m =>
+            {
+                m.SystemProperties.MessageType = MessageType.Transaction;
+                m.SystemProperties.OrphanedTransactionRecoveryDuration = Duration.FromTimeSpan(TimeSpan.FromHours(2));
+            }),
             ("a message group of blanks", static m => m.SystemProperties.MessageGroup = " "),
             ("a long message group", static m => m.SystemProperties.MessageGroup = new string('g', 64)),
             ("a reserved property", static m => m.UserProperties["TAGS"] = "x"),
@@ -195,6 +202,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
 
     private static IEnumerable<(string, string, Func<Task<Status>>)> Receives(Caller caller)
     {
+        // The official .NET client ends its receiving at any other answer than "no new message".
         yield return ("ReceiveMessage", "a topic that isn't there", async () =>
             (await caller.ReceiveAsync(Caller.Receive("NotThere", Group))).Status
         );

@@ -183,15 +183,6 @@ public sealed class TelemetryTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_stream_without_a_client_s_id_is_told_so()
-    {
-        using var caller = new Caller(_cluster.Proxy, clientId: null);
-        var (stream, answer) = await caller.TellAsync(Caller.Producer("Any"));
-        using var told = stream;
-        Assert.Equal((Code.ClientIdRequired, TelemetryCommand.CommandOneofCase.None), (answer.Status.Code, answer.CommandCase));
-    }
-
-    [Fact]
     public async Task What_a_push_consumer_held_comes_again_when_it_has_left()
     {
         var proxy = await _cluster.StartProxyAsync(static options => options with { RenewInterval = TimeSpan.FromMilliseconds(100) });

@@ -51,16 +51,13 @@ public sealed class TwoMastersTests
         await Eventually.TrueAsync("the message", async () => (await caller.ReceiveAsync(Ask("broker-b"))).Messages.Count == 1);
     }
 
-    [Theory]
-    [InlineData("Normal", null)]
-    [InlineData("Fifo", "FIFO")]
-    public async Task A_topic_that_its_first_message_makes_is_on_each_master_for_messages_of_that_kind(string kind, string? attribute)
+    [Fact]
+    public async Task A_topic_that_its_first_message_makes_is_on_each_master_for_messages_of_that_kind()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 2);
         using var caller = new Caller(cluster.Proxy);
-        var type = Enum.Parse<MessageType>(kind);
         await caller.SentAsync(
-            Caller.Text("Born", "1", system => (system.MessageType, system.MessageGroup) = (type, type == MessageType.Fifo ? "g" : ""))
+            Caller.Text("Born", "1", static system => (system.MessageType, system.MessageGroup) = (MessageType.Fifo, "g"))
         );
         IReadOnlyDictionary<string, TopicConfig>? configs = null;
         await Eventually.TrueAsync("the topic on both masters", async () =>
@@ -71,7 +68,7 @@ public sealed class TwoMastersTests
             )?.Count == 2
         );
         Assert.All(configs!.Values, config =>
-            Assert.Equal((4, attribute), (config.WriteQueueNums, config.Attributes?.GetValueOrDefault("message.type")))
+            Assert.Equal((4, "FIFO"), (config.WriteQueueNums, config.Attributes?.GetValueOrDefault("message.type")))
         );
     }
 

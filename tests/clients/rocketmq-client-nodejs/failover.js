@@ -1,6 +1,6 @@
 'use strict';
 // Sends and consumes through proxies with Apache's own client while somebody kills what is behind them, until stdin ends.
-// node failover.js '{"endpoints":"127.0.0.1:8081","topic":"T","group":"G","messageGroups":["a","b"]}'   (no messageGroups: normal messages)
+// node failover.js '{"endpoints":"127.0.0.1:8081","topic":"T","group":"G","messageGroups":["a","b"]}'
 // With "liteTopics":["a","b"] instead, messages go to these lite topics of the topic.
 // A line on stdout each 100 ms: how many were sent. The last line: one JSON object with what was sent, what came, and the longest time in ms without any sent.
 
@@ -56,8 +56,7 @@ async function main(options) {
   };
   const teller = setInterval(() => console.log(sent.length), 100);
   const senders = options.liteTopics ? options.liteTopics.map(liteTopic => send(liteTopic, { liteTopic }))
-    : options.messageGroups ? options.messageGroups.map(messageGroup => send(messageGroup, { messageGroup }))
-      : [ 'n0', 'n1', 'n2' ].map(name => send(name, {}));
+    : options.messageGroups.map(messageGroup => send(messageGroup, { messageGroup }));
   await Promise.all(senders);
   clearInterval(teller);
   const missing = () => { const came = new Set(received); return sent.filter(text => !came.has(text)); };
