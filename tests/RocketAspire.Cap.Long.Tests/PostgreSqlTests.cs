@@ -54,7 +54,8 @@ public sealed class PostgreSqlTests(PostgreSqlServer database) : IClassFixture<P
         await using var publisher = await Application.StartAsync(rocketmq.ConnectionString, cap => Use(cap, connectionString));
 
         var publishing = Parallel.ForAsync(1, Count + 1, new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = Ct },
-            async (number, token) => await publisher.Publisher.PublishAsync("order.created", new { Id = number, Item = "lamp" }, cancellationToken: token));
+            async (number, token) =>
+                await publisher.Publisher.PublishAsync("order.created", new { Id = number, Item = "lamp" }, cancellationToken: token));
         await Eventually.TrueAsync(
             "some parcels", async () => await survivor.CountAsync() is { Packed: > Count / 10 }, TimeSpan.FromMinutes(1));
         killed.Kill();

@@ -19,7 +19,8 @@ internal sealed class SampleProcess : IAsyncDisposable
     public static async Task<SampleProcess> StartAsync(string nameServers, string database)
     {
         var address = $"http://127.0.0.1:{FreePorts.Next()}";
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "CapOrders.dll"), "--urls", address, "--Logging:Console:LogLevel:Default=None"])
+        var start = new ProcessStartInfo("dotnet",
+            [Path.Combine(AppContext.BaseDirectory, "CapOrders.dll"), "--urls", address, "--Logging:Console:LogLevel:Default=None"])
         {
             WorkingDirectory = AppContext.BaseDirectory,
             Environment =

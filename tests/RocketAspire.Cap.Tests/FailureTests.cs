@@ -146,7 +146,8 @@ public sealed class FailureTests
             cap => cap.UseRocketMQ(address, static options => options.ConfigureProducer = static producer =>
                 producer with { SendTimeout = TimeSpan.FromMilliseconds(100) }),
             new CreatedOrders());
-        await Eventually.TrueAsync("a line about it", () => shop.Log.Contains("fails at joining group cap_queue_shop_v1-order_created", StringComparison.Ordinal));
+        await Eventually.TrueAsync("a line about it", () =>
+            shop.Log.Contains("fails at joining group cap_queue_shop_v1-order_created", StringComparison.Ordinal));
         Assert.Contains(address, shop.Log, StringComparison.Ordinal);
 
         await shop.Publisher.PublishAsync("order.created", new Order(1, "lamp"), cancellationToken: Ct);

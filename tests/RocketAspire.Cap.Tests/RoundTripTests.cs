@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -16,7 +17,8 @@ public sealed class RoundTripTests
         var orders = new CreatedOrders();
         await using var shop = await Application.StartAsync(rocketmq.ConnectionString, null, orders);
 
-        await shop.Publisher.PublishAsync("order.created", new Order(1, "灯"), Headers(("tenant", "ada"), ("note", null), ("empty", "")), Ct);
+        await shop.Publisher.PublishAsync(
+            "order.created", new Order(1, "灯"), Headers(("tenant", "ada"), ("note", null), ("empty", "")), Ct);
         await shop.Publisher.PublishAsync<Order>("order.created", null, cancellationToken: Ct);
         await Eventually.TrueAsync("both events", () => orders.Seen.Count == 2);
 
@@ -56,7 +58,8 @@ public sealed class RoundTripTests
             static cap =>
             {
                 cap.JsonSerializerOptions.PropertyNameCaseInsensitive = true;
-                cap.UseRocketMQ("rocketmq", static options => options.CustomHeadersBuilder = static (message, _) => [new("tag", message.Tag)]);
+                cap.UseRocketMQ("rocketmq", static options =>
+                    options.CustomHeadersBuilder = static (message, _) => [new("tag", message.Tag)]);
             },
             orders);
         await using var other = await RocketMQProducer.StartAsync(new() { NameServers = rocketmq.ConnectionString, Group = "java" }, Ct);
@@ -99,7 +102,7 @@ public sealed class RoundTripTests
     }
 
     [Fact]
-    public async Task A_topic_is_created_in_the_namespace_that_its_consumer_uses()
+    public async Task A_topic_is_created_with_the_type_NORMAL_in_the_namespace_that_its_consumer_uses()
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await using var shop = await Application.StartAsync(
@@ -110,6 +113,8 @@ public sealed class RoundTripTests
         await rocketmq.WaitForConsumersAsync("test%cap_queue_shop_v1-order_created", 1, cancellationToken: Ct);
         Assert.NotNull(await rocketmq.Admin.GetRouteAsync("test%order_created", Ct));
         Assert.Null(await rocketmq.Admin.GetRouteAsync("order_created", Ct));
+        var topic = (await rocketmq.Admin.Topics.ListAsync(Ct)).Single(static one => one.Name == "test%order_created");
+        Assert.Equal("NORMAL", Assert.Single(topic.Configs).Value.Attributes?.GetValueOrDefault(TopicAttributes.MessageType));
     }
 
     [Fact]

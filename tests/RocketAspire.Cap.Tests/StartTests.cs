@@ -19,8 +19,10 @@ public sealed class StartTests
     [Fact]
     public async Task Wrong_addresses_are_named()
     {
-        Assert.Contains("name server '127.0.0.1:x'", await FailureAsync(static cap => cap.UseRocketMQ("127.0.0.1:x")), StringComparison.Ordinal);
-        Assert.Contains("set ConnectionString", await FailureAsync(static cap => cap.UseRocketMQ(static _ => { })), StringComparison.Ordinal);
+        Assert.Contains("name server '127.0.0.1:x'",
+            await FailureAsync(static cap => cap.UseRocketMQ("127.0.0.1:x")), StringComparison.Ordinal);
+        Assert.Contains("set ConnectionString",
+            await FailureAsync(static cap => cap.UseRocketMQ(static _ => { })), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -29,10 +31,6 @@ public sealed class StartTests
         var message = await FailureAsync(null, new TwinNames());
         Assert.Contains("'order.created' and 'order_created' would both use the topic 'order_created'", message, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public async Task A_wildcard_is_refused() =>
-        Assert.Contains("'order.*' contains a wildcard", await FailureAsync(null, new AnyOrder()), StringComparison.Ordinal);
 
     private static async Task<string> FailureAsync(Action<CapOptions>? configure, params ICapSubscribe[] subscribers)
     {

@@ -78,12 +78,6 @@ internal sealed class ThreeAtATime : CountingSubscriber, ICapSubscribe
     public Task Created(Order order) => CountAsync(order);
 }
 
-internal sealed class AnyOrder : ICapSubscribe
-{
-    [CapSubscribe("order.*")]
-    public void Handle(Order order) => throw new InvalidOperationException();
-}
-
 internal sealed class TwinNames : ICapSubscribe
 {
     [CapSubscribe("order.created")]

@@ -3,7 +3,6 @@ using DotNetCore.CAP.Internal;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Tests;
@@ -12,16 +11,6 @@ namespace RocketAspire.Cap.Tests;
 public sealed class TopicTypeTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public async Task A_subscription_creates_a_topic_of_the_type_NORMAL()
-    {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await using var shop = await Application.StartAsync(rocketmq.ConnectionString, null, new CreatedOrders());
-        await rocketmq.WaitForConsumersAsync("cap_queue_shop_v1-order_created", 1, cancellationToken: Ct);
-        var topic = (await rocketmq.Admin.Topics.ListAsync(Ct)).Single(static one => one.Name == "order_created");
-        Assert.Equal("NORMAL", Assert.Single(topic.Configs).Value.Attributes?.GetValueOrDefault(TopicAttributes.MessageType));
-    }
 
     [Theory]
     [InlineData(false)]
