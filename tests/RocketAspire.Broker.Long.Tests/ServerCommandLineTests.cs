@@ -66,7 +66,7 @@ public sealed class ServerCommandLineTests
     [Fact]
     public async Task A_proxys_taken_port_is_one_line_and_exit_code_1()
     {
-        using var holder = new TcpListener(IPAddress.Loopback, FreePort());
+        using var holder = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         holder.Start();
         var (code, output, error) = await RunAsync("proxy", "-n", "127.0.0.1:1", "--listen", holder.LocalEndpoint.ToString()!);
         Assert.Equal(
@@ -87,7 +87,7 @@ public sealed class ServerCommandLineTests
     public async Task A_file_in_the_place_of_the_store_folder_is_one_line_and_exit_code_1()
     {
         using var folder = new TemporaryFolder();
-        WriteConf(folder, 0);
+        WriteConf(folder);
         File.WriteAllText(folder["store"], "");
         var (code, _, error) = await RunAsync("broker", "-c", folder["x.conf"]);
         Assert.Equal(1, code);
@@ -109,9 +109,9 @@ public sealed class ServerCommandLineTests
     [Fact]
     public async Task Metrics_are_served_for_Prometheus_by_the_settings_of_RocketMQ_5()
     {
-        var port = FreePort();
+        var port = FreePorts.Next();
         using var folder = new TemporaryFolder();
-        WriteConf(folder, 0);
+        WriteConf(folder);
         File.AppendAllText(
             folder["x.conf"],
             $"metricsExporterType=PROM\nmetricsPromExporterHost=127.0.0.1\nmetricsPromExporterPort={port}\n"
@@ -132,7 +132,7 @@ public sealed class ServerCommandLineTests
     public async Task A_wrong_setting_of_metrics_is_one_line_and_exit_code_2(string lines, string says)
     {
         using var folder = new TemporaryFolder();
-        WriteConf(folder, 0);
+        WriteConf(folder);
         File.AppendAllText(folder["x.conf"], lines + "\n");
         var (code, _, error) = await RunAsync("broker", "-c", folder["x.conf"]);
         Assert.Equal(2, code);
@@ -147,7 +147,7 @@ public sealed class ServerCommandLineTests
         var store = new string('x', 100);
         File.WriteAllText(
             folder["x.conf"],
-            $"brokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={FreePort()}\nstorePathRootDir={folder.AsSetting(store)}\n"
+            $"brokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={FreePorts.Next()}\nstorePathRootDir={folder.AsSetting(store)}\n"
         );
         var (code, _, error) = await RunAsync("broker", "-c", folder["x.conf"], "--fault-control");
         Assert.Equal(1, code);
@@ -159,9 +159,9 @@ public sealed class ServerCommandLineTests
     [Fact]
     public async Task Health_is_served_over_http_only_when_asked_for()
     {
-        var port = FreePort();
+        var port = FreePorts.Next();
         using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["x.conf"], $"listenPort={FreePort()}\n");
+        File.WriteAllText(folder["x.conf"], $"listenPort={FreePorts.Next()}\n");
         using var process = Start("namesrv", "-c", folder["x.conf"], "--health-port", $"{port}");
         await SaysAsync(process, "boot success");
         using var http = new HttpClient();
@@ -183,7 +183,7 @@ public sealed class ServerCommandLineTests
                 ]
         )
         {
-            WriteConf(folder, FreePort());
+            WriteConf(folder);
             using var process = Start(["broker", "-c", folder["x.conf"], .. argument is null ? Array.Empty<string>() : [argument]]);
             await SaysAsync(process, "boot success");
             Assert.Equal(argument is not null, File.Exists(socket));
@@ -191,13 +191,4 @@ public sealed class ServerCommandLineTests
             Assert.False(File.Exists(socket));
         }
     }
-
-    private static void WriteConf(TemporaryFolder folder, int port) =>
-        File.WriteAllText(
-            folder["x.conf"],
-            $"brokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={(port == 0 ? FreePort() : port)}\n"
-                + $"storePathRootDir={folder.AsSetting("store")}\n"
-        );
-
-    private static int FreePort() => FreePorts.Next();
 }

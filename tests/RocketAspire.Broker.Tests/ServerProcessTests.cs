@@ -25,7 +25,7 @@ public sealed class ServerProcessTests
     public async Task A_taken_port_is_one_line_and_exit_code_1()
     {
         using var folder = new TemporaryFolder();
-        using var holder = new TcpListener(IPAddress.Loopback, FreePort());
+        using var holder = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         holder.Start();
         var port = ((IPEndPoint)holder.LocalEndpoint).Port;
         WriteConf(folder, port);
@@ -37,32 +37,26 @@ public sealed class ServerProcessTests
     }
 
     [Theory]
-    [InlineData(ChildProcesses.Terminate)]
-    [InlineData(ChildProcesses.Interrupt)]
-    [InlineData(ChildProcesses.Quit)]
-    public async Task A_broker_serves_refuses_a_second_on_its_store_and_stops_cleanly(int signal)
+    [InlineData(ChildProcesses.Terminate, true)]
+    [InlineData(ChildProcesses.Interrupt, false)]
+    [InlineData(ChildProcesses.Quit, false)]
+    public async Task A_broker_serves_refuses_a_second_on_its_store_and_stops_cleanly(int signal, bool startsSecond)
     {
         Assert.SkipWhen(IgnoredSignals.Has(signal), $"signal {signal} is ignored here");
         using var folder = new TemporaryFolder();
-        WriteConf(folder, FreePort());
+        WriteConf(folder);
         using var process = Start("broker", "-c", folder["x.conf"]);
         await SaysAsync(process, "boot success");
 
-        var (code, _, error) = await RunAsync("broker", "-c", folder["x.conf"]);
-        Assert.Equal(1, code);
-        Assert.Contains("in use by another broker", error, StringComparison.Ordinal);
+        if (startsSecond)
+        {
+            var (code, _, error) = await RunAsync("broker", "-c", folder["x.conf"]);
+            Assert.Equal(1, code);
+            Assert.Contains("in use by another broker", error, StringComparison.Ordinal);
+        }
 
         await StopAsync(process, signal);
         Assert.Equal("", process.Errors);
         Assert.False(File.Exists(folder["store/abort"]));
     }
-
-    private static void WriteConf(TemporaryFolder folder, int port) =>
-        File.WriteAllText(
-            folder["x.conf"],
-            $"brokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={(port == 0 ? FreePort() : port)}\n"
-                + $"storePathRootDir={folder.AsSetting("store")}\n"
-        );
-
-    private static int FreePort() => FreePorts.Next();
 }

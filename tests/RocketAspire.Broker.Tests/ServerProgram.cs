@@ -35,5 +35,12 @@ internal static class ServerProgram
         Assert.Equal(0, await server.ExitAsync(TestBroker.Long));
     }
 
+    /// <summary>Writes a broker's settings to <c>x.conf</c>, with its store in <c>store</c>.</summary>
+    public static void WriteConf(TemporaryFolder folder, int? port = null) =>
+        File.WriteAllText(
+            folder["x.conf"],
+            $"brokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={port ?? FreePorts.Next()}\n"
+                + $"storePathRootDir={folder.AsSetting("store")}\n");
+
     public static Task SaysAsync(RunningProgram server, string text) => server.SaysAsync(text, TestBroker.Long);
 }

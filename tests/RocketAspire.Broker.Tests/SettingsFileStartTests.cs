@@ -12,15 +12,17 @@ public sealed class SettingsFileStartTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData("diskMaxUsedSpaceRatio=99", "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95")]
-    [InlineData("metricsExporterType=LOG", "metricsExporterType: LOG has no effect here")]
-    public async Task A_node_starts_with_a_value_that_Apache_takes_and_says_what_it_uses(string line, string said)
+    [Fact]
+    public async Task A_node_starts_with_values_that_Apache_takes_and_says_what_it_uses()
     {
         using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["node.conf"], $"{line}\nlistenPort=+{FreePorts.Next()}\nbrokerIP1=127.0.0.1\nstorePathRootDir=store\n");
+        File.WriteAllText(
+            folder["node.conf"],
+            "diskMaxUsedSpaceRatio=99\nmetricsExporterType=LOG\n"
+                + $"listenPort=+{FreePorts.Next()}\nbrokerIP1=127.0.0.1\nstorePathRootDir=store\n");
         using var process = Start(folder.Path, ["broker", "-c", "node.conf"]);
-        await SaysAsync(process, said);
+        await SaysAsync(process, "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95");
+        await SaysAsync(process, "metricsExporterType: LOG has no effect here");
         await SaysAsync(process, "boot success");
     }
 

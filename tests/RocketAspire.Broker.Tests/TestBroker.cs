@@ -58,7 +58,9 @@ internal sealed class TestBroker : IAsyncDisposable
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    /// <param name="time">A <see cref="ManualTimeProvider"/> also holds the timers. On the <see cref="TestClock"/>, the date moves too.</param>
+    /// <param name="time">
+    /// A <see cref="ManualTimeProvider"/> also holds the timers. On the <see cref="TestClock"/>, the date moves too.
+    /// </param>
     public static async Task<TestBroker> StartAsync(
         Func<BrokerOptions, BrokerOptions>? change = null, TemporaryFolder? folder = null, IStorageDevice? device = null,
             TimeProvider? time = null, ILoggerFactory? loggerFactory = null)

@@ -111,7 +111,8 @@ public sealed class PopPriorityTests
     }
 
     private static async Task<int> SentAsync(TestBroker broker, int priority) =>
-        (await broker.SentAsync(Topic, $"{priority}", properties: TestBroker.Properties((MessageProperties.Priority, $"{priority}")))).QueueId;
+        (await broker.SentAsync(Topic, $"{priority}", properties: TestBroker.Properties((MessageProperties.Priority, $"{priority}"))))
+            .QueueId;
 
     private static async Task FillAsync(TestBroker broker, int each)
     {

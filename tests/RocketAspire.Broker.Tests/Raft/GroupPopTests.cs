@@ -17,12 +17,15 @@ public sealed class GroupPopTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_next_leader_knows_who_has_which_message()
+    public async Task A_follower_hands_out_nothing_and_the_next_leader_knows_who_has_which_message()
     {
         await using var group = await TestGroup.StartAsync();
         await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance);
         var leader = await LedAsync(group, client);
         await group.SentAsync("m", 6);
+        var follower = group.Nodes.First(node => node != leader);
+        await Eventually.TrueAsync("the follower refuses", async () =>
+            (await PopAsync(client, follower, 1, 1000)).Code == ResponseCode.ServiceNotAvailable);
         var popped = PopClient.Read(await PoppedAsync(client, leader, max: 4, invisibleMs: 6_000));
         Assert.Equal(4, popped.Count);
         Assert.Equal(0, (await AckAsync(client, leader, popped[0])).Code);
@@ -56,19 +59,6 @@ public sealed class GroupPopTests
         Assert.Equal(ResponseCode.ServiceNotAvailable, answer.Code);
         var next = await group.LedAsync(term);
         Assert.Equal(["m0", "m1", "m2"], PopClient.Read(await PoppedAsync(client, next, 32, 60_000)).Select(static m => m.Text));
-    }
-
-    [Fact]
-    public async Task A_follower_hands_out_nothing()
-    {
-        await using var group = await TestGroup.StartAsync();
-        await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance);
-        var leader = await LedAsync(group, client);
-        await group.SentAsync("m", 1);
-        var follower = group.Nodes.First(node => node != leader);
-        await Eventually.TrueAsync("the follower refuses", async () =>
-            (await PopAsync(client, follower, 1, 1000)).Code == ResponseCode.ServiceNotAvailable
-        );
     }
 
     /// <summary>The leader, which knows the consumer group.</summary>

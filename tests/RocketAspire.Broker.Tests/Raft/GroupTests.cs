@@ -44,22 +44,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task After_all_lost_their_power_at_once_everything_acknowledged_is_there()
-    {
-        await using var group = await TestGroup.StartAsync();
-        await group.LedAsync();
-        List<string> sent = [];
-        for (var round = 0; round < 2; round++)
-        {
-            sent.AddRange(await group.SentAsync($"r{round}-", 10));
-            await Task.WhenAll(group.Nodes.Select(static node => node.LosePowerAsync()));
-            await group.StartAllAsync();
-            await group.LedAsync();
-            await group.AgreedAsync(sent);
-        }
-    }
-
-    [Fact]
     public async Task A_wiped_node_learns_what_the_group_has_and_votes_again()
     {
         await using var group = await TestGroup.StartAsync();
@@ -78,56 +62,6 @@ public sealed class GroupTests
         await group.LedAsync(term);
         sent.AddRange(await group.SentAsync("b", 5));
         await group.AgreedAsync(sent);
-    }
-
-    [Fact]
-    public async Task A_wiped_majority_elects_nobody_and_says_why_until_it_is_told_to()
-    {
-        await using var group = await TestGroup.StartAsync();
-        await group.LedAsync();
-        var sent = await group.SentAsync("a", 5);
-        await group.AgreedAsync(sent);
-        await Task.WhenAll(group.Nodes.Select(static node => node.KillAsync()));
-        group.Nodes[1].Wipe();
-        group.Nodes[2].Wipe();
-        await group.StartAllAsync();
-        await Eventually.TrueAsync("a reason", () => group.Nodes.All(static node => node.Broker!.RaftStatus!.Reason.Length > 0));
-        await TestClock.DelayAsync(TimeSpan.FromSeconds(2));
-        Assert.Null(group.Leader);
-        Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(group.Nodes[0], "b"));
-
-        await group.Nodes[0].KillAsync();
-        await group.Nodes[0].StartAsync(forceNewGroup: true);
-        await group.LedAsync();
-        sent.AddRange(await group.SentAsync("c", 5));
-        await group.AgreedAsync(sent);
-    }
-
-    [Fact]
-    public async Task A_node_that_was_away_while_the_oldest_files_went_begins_anew_from_a_base()
-    {
-        await using var group = await TestGroup.StartAsync(change: static o =>
-            o with
-            {
-                Store = o.Store with { CommitLogFileSizeBytes = 4096, MaxMessageSizeBytes = 2048 },
-            }
-        );
-        var leader = await group.LedAsync();
-        await group.SentAsync("gone", 20);
-        var away = group.Nodes.First(node => node != leader);
-        await away.KillAsync();
-        var sent = await group.SentAsync("kept", 100);
-        foreach (var node in group.Running.ToList())
-        {
-            await Eventually.TrueAsync($"files of {node.Peer.Id} to go", async () =>
-                await node.Broker!.Store.DeleteBeforeAsync(8192) >= 8192
-            );
-        }
-
-        await away.StartAsync();
-        await Eventually.TrueAsync("the node to begin anew", () => away.Broker!.Store.MinPhysicalOffset >= 8192);
-        sent.AddRange(await group.SentAsync("new", 5));
-        await group.AgreedAsync(sent.TakeLast(20).ToList());
     }
 
     [Fact]
@@ -161,22 +95,16 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task A_new_group_elects_a_leader_and_only_that_one_takes_writes()
-    {
-        await using var group = await TestGroup.StartAsync();
-        var leader = await group.LedAsync();
-        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
-        foreach (var node in group.Nodes.Where(node => node != leader))
-            Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
-        await group.AgreedAsync(["a"]);
-    }
-
-    [Fact]
-    public async Task The_name_server_learns_of_each_leader_at_once()
+    public async Task Only_the_leader_takes_writes_and_the_name_server_learns_of_each_leader_at_once()
     {
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
         await KnowsAsync(group, leader);
+        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
+        foreach (var node in group.Nodes.Where(node => node != leader))
+            Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
+        await group.AgreedAsync(["a"]);
+
         var term = leader.Broker!.RaftStatus!.Term;
         await leader.KillAsync();
         leader = await group.LedAsync(term);

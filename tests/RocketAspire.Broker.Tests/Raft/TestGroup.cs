@@ -96,10 +96,9 @@ internal sealed class TestGroup : IAsyncDisposable
         }
         catch (TimeoutException e)
         {
-            throw new TimeoutException(
-                $"{e.Message}\n{string.Join('\n', Running.Select(static node => $"{node.Peer.Id}: {node.Broker!.Replication.Role}, {node.Broker.RaftStatus}, log up to {node.Broker.Store.MaxPhysicalOffset}"))}",
-                e
-            );
+            var states = Running.Select(static node => $"{node.Peer.Id}: {node.Broker!.Replication.Role}, {node.Broker.RaftStatus}, "
+                + $"log up to {node.Broker.Store.MaxPhysicalOffset}");
+            throw new TimeoutException($"{e.Message}\n{string.Join('\n', states)}", e);
         }
     }
 

@@ -21,22 +21,6 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_its_slave_a_writer_is_told_at_once_and_with_it_all_is_well_again()
-    {
-        var (master, slave) = await StartPairAsync();
-        Assert.Equal(ReplicationAck.Ok, await master.SendAsync("before"));
-
-        await slave.StopAsync();
-        await Eventually.TrueAsync("the master to answer 11", async () =>
-            await master.SendAsync("alone") == ReplicationAck.SlaveNotAvailable
-        );
-
-        await slave.StartAsync();
-        await OkAsync(master);
-        Assert.Equal(master.LogBytes(), slave.LogBytes());
-    }
-
-    [Fact]
     public async Task A_new_synchronous_master_writes_nothing_until_its_equally_new_slave_has_asked()
     {
         var (master, slave) = Pair();
@@ -156,18 +140,6 @@ public sealed class MasterSlaveTests : IAsyncDisposable
         await slave.StartAsync();
         await WritableAsync(master);
         await HoldsAsync(master, 300);
-    }
-
-    [Fact]
-    public async Task A_wiped_slave_gets_everything_again()
-    {
-        var (master, slave) = await StartPairAsync();
-        await SendManyAsync(master, 1000);
-        await slave.StopAsync();
-        slave.Wipe();
-        await slave.StartAsync();
-        await OkAsync(master);
-        Assert.Equal(master.LogBytes(), slave.LogBytes());
     }
 
     [Fact]

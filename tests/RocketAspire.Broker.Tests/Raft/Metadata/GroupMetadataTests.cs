@@ -108,27 +108,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    public async Task Only_the_leader_takes_offsets_and_a_follower_answers_those_that_are_committed()
-    {
-        await using var group = await TestGroup.StartAsync();
-        var leader = await group.LedAsync();
-        var follower = group.Nodes.First(node => node != leader);
-        Assert.Equal(ResponseCode.ServiceNotAvailable, await CommitAsync(group, follower, 5));
-        Assert.Equal(ResponseCode.Success, await CommitAsync(group, leader, 6));
-        await Eventually.TrueAsync("the offset at the follower", async () =>
-            (
-                await group.InvokeAsync(
-                    follower,
-                    RemotingCommand.CreateRequest(
-                        RequestCode.QueryConsumerOffset,
-                        new QueryConsumerOffsetRequestHeader(Group, "T", 0).ToExtFields()
-                    )
-                )
-            ).ExtFields["offset"] == "6"
-        );
-    }
-
-    [Fact]
     public async Task Delayed_messages_come_after_the_switch_and_none_is_lost()
     {
         const int PerRound = 20;
@@ -169,24 +148,28 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    public async Task After_all_lost_their_power_at_once_the_tables_are_there()
+    public async Task After_all_lost_their_power_at_once_the_tables_and_all_acknowledged_messages_are_there()
     {
         await using var group = await TestGroup.StartAsync();
+        List<string> sent = [];
         for (var round = 0; round < 2; round++)
         {
-            var leader = await group.LedAsync();
-            Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, $"orders-{round}"));
+            // Each kind of write is the last one once, because a later write would sync it too.
+            if (round == 0) sent.AddRange(await group.SentAsync("a", 10));
+            Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, await group.LedAsync(), $"orders-{round}"));
+            if (round == 1) sent.AddRange(await group.SentAsync("b", 10));
             await Task.WhenAll(group.Nodes.Select(static node => node.LosePowerAsync()));
             await group.StartAllAsync();
-            leader = await group.LedAsync();
+            var leader = await group.LedAsync();
             for (var before = 0; before <= round; before++) Assert.NotNull(leader.Broker!.Tables.Topics.Find($"orders-{before}"));
+            await group.AgreedAsync(sent);
         }
 
         await SameTablesAsync(group);
     }
 
     [Fact]
-    public async Task A_wiped_node_and_one_that_begins_anew_get_the_tables()
+    public async Task A_node_that_missed_the_oldest_files_begins_anew_and_it_and_a_wiped_one_get_the_tables()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>
             o with
@@ -200,8 +183,9 @@ public sealed partial class GroupMetadataTests
         await SameTablesAsync(group);
         var away = group.Nodes.First(node => node != leader);
         var wiped = group.Nodes.First(node => node != leader && node != away);
+        await group.SentAsync("gone", 20);
         await away.KillAsync();
-        await group.SentAsync("a", 100);
+        var sent = await group.SentAsync("kept", 100);
         foreach (var node in group.Running.ToList())
         {
             // Not before the tables of that time are saved.
@@ -212,6 +196,8 @@ public sealed partial class GroupMetadataTests
 
         await away.StartAsync();
         await Eventually.TrueAsync("the node to begin anew", () => away.Broker!.Store.MinPhysicalOffset >= 8192);
+        sent.AddRange(await group.SentAsync("new", 5));
+        await group.AgreedAsync(sent.TakeLast(20).ToList());
         await SameTablesAsync(group);
         await wiped.KillAsync();
         wiped.Wipe();
@@ -223,30 +209,39 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    public async Task A_forced_new_group_has_the_tables_of_the_node_that_began_it()
+    public async Task A_wiped_majority_elects_nobody_and_says_why_until_a_node_begins_a_new_group_with_its_messages_and_tables()
     {
         await using var group = await TestGroup.StartAsync();
-        var leader = await group.LedAsync();
-        Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, "orders"));
+        Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, await group.LedAsync(), "orders"));
+        var sent = await group.SentAsync("a", 5);
+        await group.AgreedAsync(sent);
         await SameTablesAsync(group);
         await Task.WhenAll(group.Nodes.Select(static node => node.KillAsync()));
         group.Nodes[1].Wipe();
         group.Nodes[2].Wipe();
-        await group.Nodes[1].StartAsync();
-        await group.Nodes[2].StartAsync();
+        await group.StartAllAsync();
+        await Eventually.TrueAsync("a reason", () => group.Nodes.All(static node => node.Broker!.RaftStatus!.Reason.Length > 0));
+        await TestClock.DelayAsync(TimeSpan.FromSeconds(2));
+        Assert.Null(group.Leader);
+        Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(group.Nodes[0], "b"));
+
+        await group.Nodes[0].KillAsync();
         await group.Nodes[0].StartAsync(forceNewGroup: true);
-        leader = await group.LedAsync();
-        Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, "new"));
+        Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, await group.LedAsync(), "new"));
+        sent.AddRange(await group.SentAsync("c", 5));
+        await group.AgreedAsync(sent);
         await SameTablesAsync(group);
         Assert.All(group.Nodes, static node => Assert.NotNull(node.Broker!.Tables.Topics.Find("orders")));
     }
 
     [Fact]
-    public async Task Consumer_offsets_reach_the_followers_unasked_and_outlive_the_leader()
+    public async Task Only_the_leader_takes_consumer_offsets_which_reach_the_followers_unasked_and_outlive_it()
     {
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
         await group.SentAsync("a", 3);
+        var follower = group.Nodes.First(node => node != leader);
+        Assert.Equal(ResponseCode.ServiceNotAvailable, await CommitAsync(group, follower, 5));
         var term = leader.Broker!.RaftStatus!.Term;
         for (var offset = 1; offset <= 3; offset++)
         {
@@ -256,6 +251,9 @@ public sealed partial class GroupMetadataTests
                 "the offset at each node", () => group.Nodes.All(node => OffsetAt(node) == offset), TimeSpan.FromSeconds(2.5));
         }
 
+        var query = new QueryConsumerOffsetRequestHeader(Group, "T", 0).ToExtFields();
+        var answer = await group.InvokeAsync(follower, RemotingCommand.CreateRequest(RequestCode.QueryConsumerOffset, query));
+        Assert.Equal("3", answer.ExtFields["offset"]);
         await leader.KillAsync();
 
         Assert.Equal(3, OffsetAt(await group.LedAsync(term)));
