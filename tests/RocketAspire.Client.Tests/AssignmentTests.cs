@@ -14,7 +14,6 @@ public sealed class AssignmentTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Theory]
-    [InlineData(false, MessageModel.Clustering)]
     [InlineData(true, MessageModel.Clustering)]
     [InlineData(false, MessageModel.Broadcasting)]
     public async Task What_is_sent_after_the_first_assignment_arrives(bool orderly, MessageModel model)

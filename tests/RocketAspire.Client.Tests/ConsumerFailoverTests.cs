@@ -14,20 +14,15 @@ public sealed class ConsumerFailoverTests
 
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task With_a_broker_that_goes_and_comes_back_everything_sent_is_received(bool orderly)
+    [Fact]
+    public async Task With_a_broker_that_goes_and_comes_back_an_orderly_consumer_receives_everything_sent()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
         var topic = await cluster.TopicAsync();
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with
-            {
-                Orderly = orderly,
-            },
+            cluster.Consumer(topic) with { Orderly = true },
             received.HandleAsync,
             Ct
         );

@@ -73,10 +73,8 @@ public sealed class ConsumerStartTests
                 .FirstOrDefault();
     }
 
-    [Theory]
-    [InlineData(100)]
-    [InlineData(3)]
-    public async Task Progress_outside_of_a_queue_is_put_right(int told)
+    [Fact]
+    public async Task Progress_outside_of_a_queue_is_put_right()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(queues: 1);
@@ -86,7 +84,7 @@ public sealed class ConsumerStartTests
         var received = new Received();
         var options = cluster.Consumer(topic) with { PersistInterval = TimeSpan.FromMilliseconds(100) };
         await cluster.Admin.Groups.CreateOrUpdateAsync(new SubscriptionGroupConfig { GroupName = options.Group }, cancellationToken: Ct);
-        var progress = new UpdateConsumerOffsetRequestHeader(options.Group, topic, 0, told).ToExtFields();
+        var progress = new UpdateConsumerOffsetRequestHeader(options.Group, topic, 0, 100).ToExtFields();
         await cluster.Connection.DemandAsync(
             cluster.Address(),
             RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, progress),

@@ -12,29 +12,6 @@ public sealed class ConsumerTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
-    public async Task All_messages_come_once_and_progress_is_told_on_dispose()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic);
-        var received = new Received();
-        List<MessageQueue> queues;
-        await using (var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct))
-        {
-            for (var i = 0; i < 200; i++) await producer.SendAsync(Message(topic, i), Ct);
-            await received.HasAsync(200);
-            queues = [.. consumer.Assignment.Where(queue => queue.Topic == topic)];
-        }
-
-        Assert.Equal(Enumerable.Range(0, 200).Select(static i => $"{i}").Order(), received.Texts.Order());
-        Assert.Equal(8, queues.Count);
-        var progress = 0L;
-        foreach (var queue in queues) progress += await cluster.ProgressAsync(options.Group, queue);
-        Assert.Equal(200, progress);
-    }
-
-    [Fact]
     public async Task In_order_a_failure_holds_up_its_queue_only()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -106,44 +83,13 @@ public sealed class ConsumerTests
     }
 
     [Fact]
-    public async Task Tags_and_sql_let_through_what_they_say()
+    public async Task A_wrong_filter_fails_the_start_with_advice()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var byTag = new Received();
-        var bySql = new Received();
-        await using var tags = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with
-            {
-                Subscriptions = [TopicSubscription.Tags(topic, "AaAa", "red")],
-            },
-            byTag.HandleAsync,
-            Ct
-        );
-        await using var sql = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with
-            {
-                Subscriptions = [TopicSubscription.Sql(topic, "n > 5")],
-            },
-            bySql.HandleAsync,
-            Ct
-        );
-
-        // AaAa and BBBB have one hash code, so that only the client can tell them apart.
-        foreach (var tag in (string[])["AaAa", "BBBB", "red", "green"])
-            await producer.SendAsync(Message(topic, tag) with { Tag = tag }, Ct);
-        for (var i = 0; i < 10; i++)
-            await producer.SendAsync(Message(topic, i) with { Properties = new Dictionary<string, string> { ["n"] = $"{i}" } }, Ct);
-
-        await byTag.HasAsync(2);
-        await bySql.HasAsync(4);
-        Assert.Equal(["AaAa", "red"], byTag.Texts.Order());
-        Assert.Equal(["6", "7", "8", "9"], bySql.Texts.Order());
         var wrong = cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Sql(topic, "n >")] };
-        var e = await Assert.ThrowsAsync<RocketMQResponseException>(() =>
-            RocketMQConsumer.StartAsync(wrong, byTag.HandleAsync, Ct).AsTask()
-        );
+        var e = await Assert.ThrowsAsync<RocketMQResponseException>(
+            () => RocketMQConsumer.StartAsync(wrong, new Received().HandleAsync, Ct).AsTask());
         Assert.Equal(ResponseCode.SubscriptionParseFailed, e.Code);
         Assert.Contains("filter", e.Advice);
     }

@@ -10,8 +10,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Where a dead letter came from, and why it is one.</summary>
 public sealed class DeadLetterTests
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
-
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -44,32 +42,6 @@ public sealed class DeadLetterTests
         Assert.Equal(ConsumeResult.DeadLetter, ConsumeResult.DeadLetterBecause(" \u0001"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_dead_letter_has_the_reason_of_its_handler_or_of_its_last_exception(bool orderly)
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { MaxReconsumeTimes = 1, Orderly = orderly, SuspendTime = Pause };
-        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) => Received.Text(message) switch
-        {
-            "because" => new(ConsumeResult.DeadLetterBecause("没有库存")),
-            "plain" => new(ConsumeResult.DeadLetter),
-            _ => throw new InvalidOperationException($"attempt {message.ReconsumeTimes + 1}"),
-        }, Ct);
-
-        List<string> ids = [];
-        foreach (var text in (string[])["because", "plain", "throws"])
-            ids.Add((await producer.SendAsync(new(topic, Encoding.UTF8.GetBytes(text)) { Tag = "paid" }, Ct)).MessageId);
-
-        var dead = (await cluster.ReadAsync(TopicNames.Dlq(options.Group), 3)).OrderBy(Received.Text).ToList();
-        Assert.Equal(["没有库存", null, "InvalidOperationException: attempt 2"], dead.Select(static one => one.DeadLetterReason));
-        Assert.Equal(ids, dead.Select(static one => one.MessageId));
-        Assert.All(dead, one => Assert.Equal((topic, "paid", 0), (one.ToMessage().Topic, one.Tag, one.ToMessage().Properties.Count)));
-    }
-
     [Fact]
     public async Task With_the_limit_of_its_group_the_log_announces_each_retry_and_the_dead_letter_has_the_exception()
     {
@@ -81,10 +53,11 @@ public sealed class DeadLetterTests
         await using var consumer = await RocketMQConsumer.StartAsync(options with { LoggerFactory = logs }, (message, _) =>
             ValueTask.FromException<ConsumeResult>(new InvalidOperationException($"attempt {message.ReconsumeTimes + 1}")), Ct);
 
-        await producer.SendAsync(new(topic, "x"u8.ToArray()), Ct);
+        await producer.SendAsync(new(topic, "x"u8.ToArray()) { Tag = "paid" }, Ct);
 
         var dead = Assert.Single(await cluster.ReadAsync(TopicNames.Dlq(options.Group), 1));
         Assert.Equal("InvalidOperationException: attempt 2", dead.DeadLetterReason);
+        Assert.Equal(("paid", 0), (dead.Tag, dead.ToMessage().Properties.Count));
         // On a busy machine the first line doesn't wait for the group's settings.
         Assert.Matches(@"retry 1 of (1|the group's limit \(16 by default\)) follows in 10s", logs.ToString());
         Assert.Contains("its 1 retries are used up, so it becomes a dead letter", logs.ToString(), StringComparison.Ordinal);

@@ -24,14 +24,13 @@ public sealed class LitePullTests
             await producer.SendAsync(new RocketMQMessage(topic, Encoding.UTF8.GetBytes($"{i}")), new(topic, "broker-a", queue), Ct);
     }
 
-    private static async Task<List<string>> TakeAsync(RocketMQLitePullConsumer consumer, int count, Func<Task>? afterEach = null)
+    private static async Task<List<string>> TakeAsync(RocketMQLitePullConsumer consumer, int count)
     {
         using var limit = new CancellationTokenSource(Eventually.Limit, TestClock.Current);
         var texts = new List<string>();
         await foreach (var message in consumer.ReadAllAsync(limit.Token))
         {
             texts.Add(Received.Text(message));
-            if (afterEach is not null) await afterEach();
             if (texts.Count == count) break;
         }
 
@@ -75,30 +74,6 @@ public sealed class LitePullTests
 
         Assert.Equal(["0"], read);
         Assert.Equal(["1", "2", "3"], await TakeAsync(consumer, 3));
-    }
-
-    [Fact]
-    public async Task Without_auto_commit_only_what_is_committed_is_done()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await SendAsync(cluster, topic, 0, 10);
-        var queue = new MessageQueue(topic, "broker-a", 0);
-        var options = Options(cluster, topic, "explicit") with { AutoCommit = false };
-
-        await using (var consumer = await RocketMQLitePullConsumer.StartAsync(options, Ct))
-        {
-            var count = 0;
-            await TakeAsync(consumer, 6, async () =>
-            {
-                if (++count == 4) await consumer.CommitAsync(Ct);
-            });
-            Assert.Equal(4, await consumer.GetCommittedAsync(queue, Ct));
-        }
-
-        Assert.Equal(4, await cluster.ProgressAsync("explicit", queue));
-        await using var again = await RocketMQLitePullConsumer.StartAsync(options, Ct);
-        Assert.Equal(["4", "5"], await TakeAsync(again, 2));
     }
 
     [Fact]

@@ -95,23 +95,7 @@ public sealed class NewTopicTests
     }
 
     [Fact]
-    public async Task A_master_that_was_away_gets_the_topic_when_it_is_back()
-    {
-        await using var cluster = await TwoMastersAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var topic = NewName();
-        await cluster.StopBrokerAsync("broker-b");
-        await producer.SendAsync(Message(topic), Ct);
-
-        await cluster.StartBrokerAsync("broker-b");
-        await IsOnBothAsync(cluster, topic, "the master that is back");
-        await cluster.StopBrokerAsync("broker-a");
-
-        Assert.Equal("broker-b", (await producer.SendAsync(Message(topic), Ct)).Queue.BrokerName);
-    }
-
-    [Fact]
-    public async Task A_topic_that_was_deleted_stays_deleted()
+    public async Task A_master_that_was_away_gets_a_new_topic_and_a_deleted_one_stays_deleted()
     {
         await using var cluster = await TwoMastersAsync();
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
@@ -127,6 +111,9 @@ public sealed class NewTopicTests
         await IsOnBothAsync(cluster, later, "the later one");
 
         Assert.Null(await cluster.Admin.GetRouteAsync(deleted, Ct));
+
+        await cluster.StopBrokerAsync("broker-a");
+        Assert.Equal("broker-b", (await producer.SendAsync(Message(later), Ct)).Queue.BrokerName);
     }
 
     [Fact]

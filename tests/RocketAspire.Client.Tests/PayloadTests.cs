@@ -72,7 +72,9 @@ public sealed partial class PayloadTests
         var born = DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000);
         var message = RocketMQReceivedMessage.Create(sent, "ID-1", new MessageQueue("Orders", "broker-b", 2), 17, 4, born);
 
-        Assert.Equal(("Orders", "paid", "ID-1", "ada", 3), (message.Topic, message.Tag, message.MessageId, message.ShardingKey, message.Flag));
+        Assert.Equal(
+            ("Orders", "paid", "ID-1", "ada", 3),
+            (message.Topic, message.Tag, message.MessageId, message.ShardingKey, message.Flag));
         Assert.Equal((new MessageQueue("Orders", "broker-b", 2), 17, 4), (message.Queue, message.QueueOffset, message.ReconsumeTimes));
         Assert.Equal((born, born), (message.BornAt, message.StoredAt));
         Assert.Equal(["4711", "ada"], message.Keys);

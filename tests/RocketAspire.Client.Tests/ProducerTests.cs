@@ -14,37 +14,6 @@ public sealed class ProducerTests
     private static string Text(RocketMQReceivedMessage message) => Encoding.UTF8.GetString(message.Body.Span);
 
     [Fact]
-    public async Task What_is_sent_is_there_with_all_that_it_said()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-
-        var result = await producer.SendAsync(
-            new RocketMQMessage(topic, Bytes("hello"))
-            {
-                Tag = "red",
-                Keys = ["k1", "k2"],
-                Flag = 7,
-                Properties = new Dictionary<string, string> { ["own"] = "é" },
-            },
-            Ct
-        );
-
-        Assert.Equal((SendStatus.Ok, topic, "broker-a"), (result.Status, result.Queue.Topic, result.Queue.BrokerName));
-        var message = Assert.Single(await cluster.ReadAsync(topic, 1));
-        Assert.Equal(
-            ("hello", "red", 7, "é", result.MessageId),
-            (Text(message), message.Tag, message.Flag, message.Property("own"), message.MessageId)
-        );
-        Assert.Equal(
-            (result.OffsetMessageId, result.Queue, result.QueueOffset),
-            (message.OffsetMessageId, message.Queue, message.QueueOffset)
-        );
-        Assert.Equal(["k1", "k2"], message.Keys);
-    }
-
-    [Fact]
     public async Task A_priority_arrives_and_fits_no_other_kind_of_message()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -51,7 +51,9 @@ public sealed class SynchronousHandlerTests
             (message, _) =>
             {
                 seen.Enqueue((message.ReconsumeTimes, Activity.Current?.Source.Name));
-                return message.ReconsumeTimes == 0 ? throw new InvalidOperationException("once") : ValueTask.FromResult(ConsumeResult.Success);
+                return message.ReconsumeTimes == 0
+                    ? throw new InvalidOperationException("once")
+                    : ValueTask.FromResult(ConsumeResult.Success);
             },
             Ct);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);

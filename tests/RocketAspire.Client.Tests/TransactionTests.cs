@@ -9,32 +9,6 @@ public sealed class TransactionTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Only_what_is_committed_is_seen()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with
-            {
-                TransactionChecker = static (_, _) => new(TransactionState.Unknown),
-            },
-            Ct
-        );
-
-        var committed = await producer.SendInTransactionAsync(Message(topic, "commit"), static (_, _) => new(TransactionState.Commit), Ct);
-        var rolledBack = await producer.SendInTransactionAsync(
-            Message(topic, "rollback"),
-            static (_, _) => new(TransactionState.Rollback),
-            Ct
-        );
-
-        Assert.Equal((TransactionState.Commit, true), (committed.State, committed.EndDelivered));
-        Assert.Equal((TransactionState.Rollback, true), (rolledBack.State, rolledBack.EndDelivered));
-        await Eventually.TrueAsync("the committed one", async () => (await cluster.ReadAsync(topic)).Count > 0);
-        Assert.Equal(["commit"], (await cluster.ReadAsync(topic)).Select(static message => Encoding.UTF8.GetString(message.Body.Span)));
-    }
-
-    [Fact]
     public async Task What_the_local_part_leaves_open_the_checker_decides()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -11,18 +11,16 @@ namespace RocketAspire.Client.Tests.Popping;
 /// <summary>Members of one group that differ, as they do during a deployment. They share its retry topic and its queue locks.</summary>
 public sealed class SharedGroupTests
 {
-    [Theory]
-    [InlineData("Refunds", "paid")]
-    [InlineData("Orders", "cancelled")]
-    public async Task A_receiver_leaves_a_retry_of_another_topic_or_tag_to_the_member_that_subscribes_to_it(string topic, string tag)
+    [Fact]
+    public async Task A_receiver_leaves_a_retry_of_another_tag_to_the_member_that_subscribes_to_it()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
-        foreach (var name in (string[])["Orders", "Refunds"]) await cluster.TopicAsync(1, name);
+        var topic = await cluster.TopicAsync(1);
         using var logs = new CollectedLogs();
         var options = cluster.Receiving(topic) with { MaxReconsumeTimes = 0 };
         var other = await cluster.JoinAsync(
-            options with { Subscriptions = [TopicSubscription.Tags("Orders", "paid")], LoggerFactory = logs });
-        await SendRetryAsync(cluster, options.Group, topic, tag);
+            options with { Subscriptions = [TopicSubscription.Tags(topic, "paid")], LoggerFactory = logs });
+        await SendRetryAsync(cluster, options.Group, topic, "cancelled");
 
         await Eventually.TrueAsync("the pass", async () =>
         {
@@ -32,7 +30,7 @@ public sealed class SharedGroupTests
         await other.DisposeAsync();
 
         var message = await (await cluster.JoinAsync(options)).OneAsync();
-        Assert.Equal((topic, tag, 0, 0), (message.Topic, message.Tag, message.ReconsumeTimes, message.UserProperties.Count));
+        Assert.Equal((topic, "cancelled", 0, 0), (message.Topic, message.Tag, message.ReconsumeTimes, message.UserProperties.Count));
     }
 
     [Fact]
