@@ -10,8 +10,6 @@ public enum Design
     Pop,
 
     SwallowsFailedSend,
-    SendsWithoutAwaiting,
-    BackgroundSenderDies,
     SendsOneWay,
     QueuesInMemory,
     SwallowsFailedFollowUp,

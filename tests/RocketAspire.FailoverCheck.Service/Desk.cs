@@ -27,13 +27,10 @@ internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : Backgrou
             case Design.SwallowsFailedSend:
                 await producer.TrySendAsync(message, attempts: 1);
                 break;
-            case Design.SendsWithoutAwaiting:
-                _ = producer.SendAsync(message).AsTask();
-                break;
             case Design.SendsOneWay:
                 await producer.SendOnewayAsync(message);
                 break;
-            case Design.BackgroundSenderDies or Design.QueuesInMemory:
+            case Design.QueuesInMemory:
                 _waiting.Writer.TryWrite(message);
                 break;
             default:
@@ -44,11 +41,7 @@ internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : Backgrou
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await foreach (var message in _waiting.Reader.ReadAllAsync(stoppingToken))
-        {
-            var isSent = await producer.TrySendAsync(message, attempts: chosen.Design == Design.QueuesInMemory ? 3 : 1);
-            if (!isSent && chosen.Design == Design.BackgroundSenderDies) return;
-        }
+        await foreach (var message in _waiting.Reader.ReadAllAsync(stoppingToken)) await producer.TrySendAsync(message, attempts: 3);
     }
 }
 

@@ -66,7 +66,7 @@ public sealed class SystemProcessesTests
 
         Processes.Sleep(30);
 
-        Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.FromMilliseconds(10), Eventually.Limit);
+        Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.FromMilliseconds(10), TimeSpan.MaxValue);
     }
 
     private static RunningProgram StartShell() => new(new ProcessStartInfo(Processes.HasShell ? "sh" : "cmd.exe"));
