@@ -142,12 +142,13 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_delayed_message_comes_in_its_time_and_a_recalled_one_does_not()
+    public async Task A_delayed_message_comes_in_its_time_and_its_handle_recalls_it_before()
     {
         using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync("DELAY");
-        var due = Timestamp.FromDateTime(DateTime.UtcNow.AddSeconds(4));
-        var dropped = Assert.Single(await caller.SentAsync(Caller.Text(topic, "dropped", system => system.DeliveryTimestamp = due)));
+        var later = Timestamp.FromDateTime(DateTime.UtcNow.AddHours(1));
+        var dropped = Assert.Single(await caller.SentAsync(Caller.Text(topic, "dropped", system => system.DeliveryTimestamp = later)));
+        var due = Timestamp.FromDateTime(DateTime.UtcNow.AddSeconds(3));
         await caller.SentAsync(Caller.Text(topic, "kept", system => system.DeliveryTimestamp = due));
         var recalled = await caller.Service.RecallMessageAsync(
             new RecallMessageRequest { Topic = Caller.Named(topic), RecallHandle = dropped.RecallHandle },

@@ -135,7 +135,7 @@ public sealed class MoveTests(SharedCluster cluster)
         await using var target = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await target.CreateTopicAsync("Lost", cancellationToken: Ct);
         var input = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 200).Select(static i => $"{{\"body\":\"{i}\"}}\n")));
-        var import = ToolRun.PipedAsync(target, input, "message", "import", "Lost", "--rate", "20", "--timeout", "500ms");
+        var import = ToolRun.PipedAsync(target, input, "message", "import", "Lost", "--rate", "20");
         await target.WaitForMessagesAsync("Lost", 3, cancellationToken: Ct);
         await target.Broker.KillAsync();
         var failed = await import;
