@@ -12,8 +12,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>These tests replace the standard output of the process.</summary>
-[TestClass(DisableParallelization = true)]
+[Collection<ReadsStandardOutput>]
 public sealed class ExistingClusterTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
