@@ -2,7 +2,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.Testing;
+using RocketAspire.Tool.Moving;
 
 namespace RocketAspire.Tool.Tests;
 
@@ -130,21 +133,30 @@ public sealed class MoveTests(SharedCluster cluster)
     }
 
     [Fact]
-    public async Task A_lost_target_ends_an_import_with_its_position()
+    public async Task A_target_that_stops_storing_ends_an_import_with_its_position()
     {
         await using var target = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await target.CreateTopicAsync("Lost", cancellationToken: Ct);
         var input = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 200).Select(static i => $"{{\"body\":\"{i}\"}}\n")));
         var import = ToolRun.PipedAsync(target, input, "message", "import", "Lost", "--rate", "20");
         await target.WaitForMessagesAsync("Lost", 3, cancellationToken: Ct);
-        await target.Broker.KillAsync();
+        target.Broker.Requests.Refuse(ResponseCode.NoPermission);
         var failed = await import;
         Assert.NotEqual(0, failed.ExitCode);
-        await target.Broker.StartAsync(Ct);
+        target.Broker.Requests.Heal();
         var skip = Regex.Match(failed.Errors, @"--skip (\d+)").Groups[1].Value;
         Assert.Equal(0, (await ToolRun.PipedAsync(target, input, "message", "import", "Lost", "--skip", skip)).ExitCode);
         Assert.Equal(200, (await target.GetMessagesAsync("Lost", Ct)).DistinctBy(static one => Encoding.UTF8.GetString(one.Body.Span))
             .Count());
+    }
+
+    [Fact]
+    public async Task The_wait_for_an_absent_broker_ends_with_its_failure()
+    {
+        var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = TimeSpan.FromMilliseconds(50) };
+        await using var connection = new RocketMQConnection(options);
+        var absent = new RemotingConnectException("127.0.0.1:1", "refused");
+        Assert.Same(absent, await Record.ExceptionAsync(() => Outages.OutlastAsync(connection, _ => Task.FromException<int>(absent), Ct)));
     }
 
     [Fact]
