@@ -12,7 +12,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-[Collection<ReadsStandardOutput>]
+/// <summary>These tests read the standard output, which all AppHosts in this process share.</summary>
+[Collection<Alone>]
 public sealed class ExistingClusterTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

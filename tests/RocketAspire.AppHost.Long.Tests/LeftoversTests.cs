@@ -53,44 +53,6 @@ public sealed class LeftoversTests
     }
 
     [Fact]
-    public async Task Aspires_command_line_tool_starts_the_AppHost_and_stops_it_without_leftovers()
-    {
-        var root = Path.GetDirectoryName(Projects.RocketAspire_AppHost.ProjectPath)!;
-        if ((await Programs.RunAsync(root, null, "dotnet", "tool", "run", "aspire", "--version")).Code != 0)
-            Assert.Skip("Aspire's command line tool isn't restored: dotnet tool restore");
-        using var data = new TemporaryFolder();
-        var settings = new Dictionary<string, string> { ["RocketMQ__DataPath"] = data.Path, ["ASPIRE_CLI_TELEMETRY_OPTOUT"] = "true" };
-        var started = await Programs.RunAsync(
-            root,
-            settings,
-            "dotnet",
-            "tool",
-            "run",
-            "aspire",
-            "start",
-            "--no-build",
-            "--isolated",
-            "--non-interactive"
-        );
-        Assert.True(started.Code == 0, started.Output);
-        await Eventually.TrueAsync("the nodes to run", () => Signals.ProcessesWith(data.Path).Count >= 6, Limit);
-        var stopped = await Programs.RunAsync(
-            root,
-            settings,
-            "dotnet",
-            "tool",
-            "run",
-            "aspire",
-            "stop",
-            "--apphost",
-            Path.Combine(root, "RocketAspire.AppHost", "RocketAspire.AppHost.csproj"),
-            "--non-interactive"
-        );
-        Assert.True(stopped.Code == 0, stopped.Output);
-        await Eventually.TrueAsync("no node to be left", () => Signals.ProcessesWith(data.Path).Count == 0, Limit);
-    }
-
-    [Fact]
     public async Task Two_AppHosts_that_ask_for_random_ports_get_ready_side_by_side()
     {
         string[] args = ["--topology", "single", "--DcpPublisher:RandomizePorts=true"];

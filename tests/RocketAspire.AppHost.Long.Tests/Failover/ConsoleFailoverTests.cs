@@ -10,7 +10,7 @@ namespace RocketAspire.AppHost.Long.Tests.Failover;
 /// The console, the terminal and Aspire's dashboard tell the same about a failover. <c>RocketMQ__Engine=distribution</c> runs this test on
 /// Apache RocketMQ. It leaves screenshots of each state in <c>artifacts/console</c>.
 /// </summary>
-[Collection<ReadsStandardOutput>]
+[Collection<Alone>]
 public sealed partial class ConsoleFailoverTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
