@@ -9,8 +9,11 @@ internal sealed class GroupEpisode : IAsyncDisposable
     /// <summary>During an outage a member may be unable to join, and the plan goes on without that.</summary>
     private static readonly TimeSpan JoinTimeInOutage = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>For handlers that still run, and for a member that goes back after it has received a queue's last message.</summary>
-    private static readonly TimeSpan LateDeliveryTime = TimeSpan.FromSeconds(15);
+    /// <summary>
+    /// For handlers that still run, and for a member that goes back after it has received a queue's last message. A member that has
+    /// given the queue away may ask its master only at the next regular rebalance, after 20 s.
+    /// </summary>
+    private static readonly TimeSpan LateDeliveryTime = TimeSpan.FromSeconds(20 + 15);
 
     private static readonly TimeSpan MarkerInterval = TimeSpan.FromMilliseconds(500);
 
