@@ -260,14 +260,14 @@ public sealed partial class ProblemTrackerTests
 
     private static BrokerState Node(
         string group, long id, string address, BrokerHealth health = BrokerHealth.Up, string disk = "0.4") => new()
-    {
-        Cluster = "DefaultCluster",
-        Group = group,
-        Id = id,
-        Address = address,
-        Health = health,
-        Runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = disk },
-    };
+        {
+            Cluster = "DefaultCluster",
+            Group = group,
+            Id = id,
+            Address = address,
+            Health = health,
+            Runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = disk },
+        };
 
     private static ClusterSnapshot WithBacklog(long messages) =>
         Healthy with { Backlog = new Dictionary<string, long> { ["billing"] = messages } };
