@@ -192,6 +192,8 @@ public sealed class NewOnlyTests
         var sender = new MessageSender(cluster.Connection);
         for (var i = 0; i < queues; i++)
             await sender.SendAsync(cluster.Address(), new(topic, "broker-a", i), Message(topic, $"{name}{i}"), Ct);
+        // The test's clock moves in steps, and a message from the very millisecond of a consumer's start counts as new.
+        await TestClock.DelayAsync(TimeSpan.FromMilliseconds(1));
     }
 
     private static RocketMQConsumerOptions Options(EmbeddedCluster cluster, string topic) =>
