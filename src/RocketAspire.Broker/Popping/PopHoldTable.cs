@@ -91,7 +91,8 @@ internal sealed class PopHoldTable : IAsyncDisposable
             var key = (pop.Topic, pop.Group, pop.QueueId);
             if (!_held.TryGetValue(key, out var pops)) _held[key] = pops = [];
             if (pops.Count >= options.PopPollingSize) return PopHold.Full;
-            pops.Add(pop);
+            // By deadline, as on Apache's brokers. A pop that was woken in vain keeps its turn, or one member could get all messages.
+            pops.Insert(pops.FindLastIndex(other => other.ExpiresAtMs <= pop.ExpiresAtMs) + 1, pop);
             Volatile.Write(ref _count, _count + 1);
             if (!followsTopic) return PopHold.Held;
             if (!_groups.TryGetValue(pop.Topic, out var groups)) _groups[pop.Topic] = groups = new(StringComparer.Ordinal);
@@ -177,7 +178,7 @@ internal sealed class PopHoldTable : IAsyncDisposable
         return null;
     }
 
-    /// <summary>Takes the oldest request whose filter matches the tags code. A null code matches every filter.</summary>
+    /// <summary>Takes the first request whose filter matches the tags code. A null code matches every filter.</summary>
     private HeldPop? Take((string Topic, string Group, int QueueId) key, long? tagsCode)
     {
         if (!_held.TryGetValue(key, out var pops)) return null;
