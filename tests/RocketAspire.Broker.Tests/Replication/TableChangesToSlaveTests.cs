@@ -12,9 +12,6 @@ public sealed class TableChangesToSlaveTests
 {
     private const string Offsets = "consumerOffset.json";
 
-    // With names of 1,000 characters the table takes more than 16 MiB.
-    private const int ManyOffsets = 17_000;
-
     [Fact]
     public async Task One_changed_offset_travels_alone_and_a_slave_of_an_earlier_version_gets_the_whole_table()
     {
@@ -54,28 +51,6 @@ public sealed class TableChangesToSlaveTests
     }
 
     [Fact]
-    public async Task Tables_that_no_frame_holds_reach_a_new_slave_and_return_to_a_master_that_lost_its_store()
-    {
-        var master = await StartMasterAsync();
-        for (var i = 0; i < ManyOffsets; i++) master.Node.Tables.ConsumerOffsets.Commit(LongName(i), "Orders", i, 0);
-        await using var slave = await StartSlaveAsync(master);
-        await using (master)
-        {
-            Assert.InRange(master.Node.Tables.ConsumerOffsets.ToJson().Length, 16 * 1024 * 1024, int.MaxValue);
-            await Eventually.TrueAsync("the slave to have all offsets", () => HasAll(slave));
-            await Eventually.TrueAsync("a send", async () => (await master.SendAsync("Fresh", "one")).Code == ResponseCode.Success);
-            await Eventually.TrueAsync("the slave to know a new topic", () => slave.Node.Tables.Topics.Find("Fresh") is not null);
-        }
-
-        await using var emptied = await StartMasterAsync();
-        slave.Node.MasterSlave!.OnRegistered(emptied.Address, emptied.Node.MasterSlave!.HaServerAddress);
-        await Eventually.TrueAsync("the master to have all offsets again", () => HasAll(emptied));
-
-        static bool HasAll(TestBroker broker) =>
-            Enumerable.Range(0, ManyOffsets).All(i => broker.Node.Tables.ConsumerOffsets.Query(LongName(i), "Orders", i) == 0);
-    }
-
-    [Fact]
     public void A_slave_gets_each_entry_once_and_the_whole_table_when_the_history_has_a_gap()
     {
         var (time, table) = (new ManualTimeProvider(), new ConsumerOffsetTable());
@@ -112,8 +87,6 @@ public sealed class TableChangesToSlaveTests
         Assert.Throws<FormatException>(static () => new TablePieces(1).Add(0, [1, 2]));
     }
 
-    private static string LongName(int i) => $"{i}".PadRight(1000, 'g');
-
     /// <summary>Asks as a slave does, and notes the answer's versions in the fields.</summary>
     private static async Task<List<TableCopy>> AskAsync(TestBroker master, ExtFields fields)
     {
@@ -125,9 +98,9 @@ public sealed class TableChangesToSlaveTests
         return copies;
     }
 
-    private static Task<TestBroker> StartMasterAsync() => StartAsync(BrokerRole.SyncMaster);
+    internal static Task<TestBroker> StartMasterAsync() => StartAsync(BrokerRole.SyncMaster);
 
-    private static async Task<TestBroker> StartSlaveAsync(TestBroker master)
+    internal static async Task<TestBroker> StartSlaveAsync(TestBroker master)
     {
         var slave = await StartAsync(BrokerRole.Slave);
         slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);

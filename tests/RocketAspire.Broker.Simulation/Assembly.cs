@@ -1,3 +1,0 @@
-using RocketAspire.TestSupport;
-
-[assembly: AssemblyFixture(typeof(TestClocks))]
