@@ -5,4 +5,4 @@ using Xunit.v3;
 [assembly: AssemblyFixture(typeof(TestClocks))]
 
 // Most tests wait for their clocks, and all clocks run fast at the same moments.
-[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 12)]
+[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 20)]

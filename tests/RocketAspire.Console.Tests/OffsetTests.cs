@@ -54,7 +54,7 @@ public sealed class OffsetTests
         const string group = "moved";
         var got = 0;
         await using var consumer = await RocketMQConsumer.StartAsync(
-            data.Cluster.Consumer(Topic, group) with { ConsumeFromWhere = ConsumeFromWhere.FirstOffset },
+            data.Cluster.Consumer(Topic, group) with { PersistInterval = TimeSpan.FromMilliseconds(200) },
             (_, _) =>
             {
                 Interlocked.Increment(ref got);

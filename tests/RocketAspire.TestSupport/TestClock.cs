@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace RocketAspire.TestSupport;
 
 /// <summary>
@@ -12,14 +10,16 @@ public sealed class TestClock : TimeProvider
     // The runtime calls the handler whenever a thread begins or ends work that a test has started.
     private static readonly AsyncLocal<TestClock?> OfTest = new(static change =>
     {
-        change.PreviousValue?._threads.TryRemove(Thread.CurrentThread, out _);
-        change.CurrentValue?._threads.TryAdd(Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread);
+        change.PreviousValue?.Leave(Thread.CurrentThread);
+        change.CurrentValue?.Enter(Thread.CurrentThread);
     });
 
     private readonly ManualTimeProvider _timers = new(System.GetUtcNow());
 
-    // The value says whether the thread is the pool's, which a thread that has ended no longer tells.
-    private readonly ConcurrentDictionary<Thread, bool> _threads = [];
+    // Short lists, because they are read a thousand times a second. A thread that has ended no longer tells whether it was the pool's.
+    private readonly Lock _gate = new();
+    private readonly List<Thread> _poolThreads = [];
+    private readonly List<Thread> _ownThreads = [];
     private volatile bool _hasOutsideWork;
     private long _reads;
 
@@ -31,9 +31,21 @@ public sealed class TestClock : TimeProvider
     public override long TimestampFrequency => _timers.TimestampFrequency;
 
     /// <summary>Whether a thread of the test's nodes, clients or handlers works outside the pool, or a child process may.</summary>
-    internal bool HasWorkOutsidePool => _hasOutsideWork || _threads.Any(static one => !one.Value && Works(one.Key));
+    internal bool HasWorkOutsidePool
+    {
+        get
+        {
+            lock (_gate) return _hasOutsideWork || _ownThreads.Exists(Works);
+        }
+    }
 
-    internal int BlockedPoolThreads => _threads.Count(static one => one.Value && !Works(one.Key));
+    internal int BlockedPoolThreads
+    {
+        get
+        {
+            lock (_gate) return _poolThreads.Count - _poolThreads.Count(Works);
+        }
+    }
 
     /// <summary>Lets this time pass on the running test's clock.</summary>
     public static Task DelayAsync(TimeSpan time) => Task.Delay(time, Current, TestContext.Current.CancellationToken);
@@ -63,6 +75,18 @@ public sealed class TestClock : TimeProvider
 
     /// <summary>Each due timer fires once.</summary>
     internal void Move(TimeSpan by) => _timers.Jump(by);
+
+    private void Enter(Thread thread)
+    {
+        lock (_gate) ListOf(thread).Add(thread);
+    }
+
+    private void Leave(Thread thread)
+    {
+        lock (_gate) ListOf(thread).Remove(thread);
+    }
+
+    private List<Thread> ListOf(Thread thread) => thread.IsThreadPoolThread ? _poolThreads : _ownThreads;
 
     private static bool Works(Thread thread) => (thread.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) == 0;
 }

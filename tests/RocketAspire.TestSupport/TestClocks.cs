@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using RocketAspire.Client.Common;
 using Xunit.v3;
@@ -20,7 +19,8 @@ public sealed class TestClocks : INotifyTestLifecycle, IDisposable
     /// <summary>A pause of the whole process, however long, counts as one step.</summary>
     private static readonly TimeSpan LongestStep = TimeSpan.FromMilliseconds(20);
 
-    private readonly ConcurrentDictionary<IXunitTest, TestClock> _clocks = [];
+    private readonly Lock _gate = new();
+    private readonly Dictionary<IXunitTest, TestClock> _clocks = [];
     private readonly Thread _thread;
     private volatile bool _isDisposed;
 
@@ -34,9 +34,15 @@ public sealed class TestClocks : INotifyTestLifecycle, IDisposable
     public static void UseRealTime() => SystemClock.Current = TimeProvider.System;
 
     /// <summary>The clock also replaces the system's in the test's clients, outboxes and test servers, whatever creates them.</summary>
-    public void OnTestStarting(IXunitTest test) => SystemClock.Current = _clocks[test] = TestClock.Begin();
+    public void OnTestStarting(IXunitTest test)
+    {
+        lock (_gate) SystemClock.Current = _clocks[test] = TestClock.Begin();
+    }
 
-    public void OnTestFinished(IXunitTest test) => _clocks.TryRemove(test, out _);
+    public void OnTestFinished(IXunitTest test)
+    {
+        lock (_gate) _clocks.Remove(test);
+    }
 
     public void Dispose()
     {
@@ -53,8 +59,10 @@ public sealed class TestClocks : INotifyTestLifecycle, IDisposable
             // Each look takes processor time from tests that work.
             Thread.Sleep(isPoolIdle ? 1 : 3);
             var slept = Stopwatch.GetElapsedTime(began);
-            isPoolIdle = IsPoolIdle();
-            foreach (var (_, clock) in _clocks)
+            TestClock[] clocks;
+            lock (_gate) clocks = [.. _clocks.Values];
+            isPoolIdle = IsPoolIdle(clocks);
+            foreach (var clock in clocks)
             {
                 var step = slept * (isPoolIdle && !clock.HasWorkOutsidePool ? IdleSpeed : BusySpeed);
                 clock.Move(step < LongestStep ? step : LongestStep);
@@ -63,12 +71,12 @@ public sealed class TestClocks : INotifyTestLifecycle, IDisposable
     }
 
     /// <summary>Some work on the pool belongs to no context, so all of it counts for each test.</summary>
-    private bool IsPoolIdle()
+    private static bool IsPoolIdle(TestClock[] clocks)
     {
         if (ThreadPool.PendingWorkItemCount > 0) return false;
         ThreadPool.GetMaxThreads(out var most, out _);
         ThreadPool.GetAvailableThreads(out var available, out _);
-        var blocked = most == available ? 0 : _clocks.Sum(static one => one.Value.BlockedPoolThreads);
+        var blocked = most == available ? 0 : clocks.Sum(static clock => clock.BlockedPoolThreads);
         return ThreadPool.PendingWorkItemCount == 0 && most - available <= blocked;
     }
 }
