@@ -128,7 +128,7 @@ public sealed class RoundTripTests
                 "order.created", new Order(i, ""), Headers((RocketMQCapHeaders.ShardingKey, $"customer-{i % 6}")), Ct);
         }
 
-        var orders = new ThreeAtATime();
+        var orders = new ThreeAtATime(together: 2);
         await using var parcels = await Application.StartAsync(
             rocketmq.ConnectionString,
             static cap => cap.UseRocketMQ("rocketmq", static options => options.ConfigureConsumer = static consumer =>
@@ -168,7 +168,7 @@ public sealed class RoundTripTests
         for (var i = 0; i < 40; i++)
             await shop.Publisher.PublishAsync(i % 2 == 0 ? "order.created" : "order.paid", new Order(i, ""), cancellationToken: Ct);
 
-        var (one, three) = (new OneAfterTheOther(), new ThreeAtATime());
+        var (one, three) = (new OneAfterTheOther(), new ThreeAtATime(together: 3));
         await using var parcels = await Application.StartAsync(rocketmq.ConnectionString, null, one, three);
         await Eventually.TrueAsync("all events", () => one.Handled.Count == 40 && three.Handled.Count == 20);
         Assert.Equal((1, 3), (one.Most, three.Most));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DotNetCore.CAP;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Tests;
 
@@ -44,7 +45,8 @@ internal sealed class PaidOrders : ICapSubscribe
 }
 
 /// <summary>Notes how many of its handlers run at a time.</summary>
-internal abstract class CountingSubscriber
+/// <param name="together">The first handlers wait until so many run.</param>
+internal abstract class CountingSubscriber(int together = 1)
 {
     private readonly Lock _gate = new();
     private int _running;
@@ -56,6 +58,7 @@ internal abstract class CountingSubscriber
     protected async Task CountAsync(Order order)
     {
         lock (_gate) Most = Math.Max(Most, ++_running);
+        await Eventually.TrueAsync($"{together} handlers at a time", () => Most >= together);
         // The work of a handler, during which another one may begin.
         await Task.Delay(20);
         Handled.Enqueue(order.Number);
@@ -72,7 +75,7 @@ internal sealed class OneAfterTheOther : CountingSubscriber, ICapSubscribe
     public Task Paid(Order order) => CountAsync(order);
 }
 
-internal sealed class ThreeAtATime : CountingSubscriber, ICapSubscribe
+internal sealed class ThreeAtATime(int together) : CountingSubscriber(together), ICapSubscribe
 {
     [CapSubscribe("order.created", GroupConcurrent = 3)]
     public Task Created(Order order) => CountAsync(order);

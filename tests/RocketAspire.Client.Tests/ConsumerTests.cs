@@ -17,29 +17,30 @@ public sealed class ConsumerTests
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(queues: 2);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { Orderly = true, SuspendTime = TimeSpan.FromMilliseconds(300) };
-        var queues = await producer.GetQueuesAsync(topic, Ct);
+        var options = cluster.Consumer(topic) with { Orderly = true, SuspendTime = TimeSpan.FromMilliseconds(100) };
         foreach (var i in Enumerable.Range(0, 10))
         {
-            await producer.SendAsync(Message(topic, i), queues.Count == 0 ? new(topic, "broker-a", 0) : queues[0], Ct);
+            await producer.SendAsync(Message(topic, i), new(topic, "broker-a", 0), Ct);
             await producer.SendAsync(Message(topic, 100 + i), new(topic, "broker-a", 1), Ct);
         }
 
         var received = new Received();
-        var failures = 0;
+        var (calls, mayPass) = (0, new TaskCompletionSource());
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
         {
-            if (Received.Text(message) == "3" && Interlocked.Increment(ref failures) <= 2) return new(ConsumeResult.Suspend);
+            if (Received.Text(message) == "3") Interlocked.Increment(ref calls);
+            if (Received.Text(message) == "3" && !mayPass.Task.IsCompleted) return new(ConsumeResult.Suspend);
             if (Received.Text(message) == "5" && message.ReconsumeTimes == 0) throw new InvalidOperationException("first time");
             return received.HandleAsync(message, default);
         }, Ct);
 
+        await received.HasAsync(13);
+        await Eventually.TrueAsync("a second attempt", () => Volatile.Read(ref calls) > 1);
+        mayPass.SetResult();
+
         await received.HasAsync(20);
         Assert.Equal(Enumerable.Range(0, 10), received.Texts.Select(int.Parse).Where(static i => i < 100));
         Assert.Equal(Enumerable.Range(100, 10), received.Texts.Select(int.Parse).Where(static i => i >= 100));
-        Assert.Equal(3, failures);
-        var position = received.Texts.IndexOf("3");
-        Assert.True(received.Texts.Take(position).Count(static text => text.Length == 3) == 10, "the other queue went on meanwhile");
     }
 
     [Fact]

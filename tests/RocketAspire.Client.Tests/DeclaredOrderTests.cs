@@ -107,6 +107,7 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
 
         await DeclareAsync();
         await Eventually.TrueAsync("the change", () => _logs.Contains(Follows), Eventually.LongestHold);
+        await Eventually.TrueAsync("ordered queues", () => consumer.Queues.All(static queue => queue.IsOrdered));
         await SendAsync("bad", "b");
 
         await CalledAsync("a", "bad", "bad", "bad", "b");

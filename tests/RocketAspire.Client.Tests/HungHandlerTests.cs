@@ -26,7 +26,7 @@ public sealed class HungHandlerTests
         await Eventually.TrueAsync("an end of its membership", () => consumer.HungHandlers == 11 && consumer.Assignment.Count == 0);
         open.SetResult();
         await Eventually.TrueAsync("all messages", () => received.Texts.Distinct().Count() == 15);
-        Assert.Equal(2, consumer.Assignment.Count);
+        await Eventually.TrueAsync("both of its queues", () => consumer.Assignment.Count == 2);
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class LimitedSearchTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var (topic, logs) = (await FillAsync(cluster, stored, bytes), new CollectedLogs());
-        await using var connection = RocketMQConnection.Create(cluster.NameServers, logs);
+        var options = new RocketMQClientOptions { NameServers = [cluster.NameServers], RequestTimeout = Eventually.Limit };
+        await using var connection = new RocketMQConnection(options, logs);
 
         var found = await new RocketMQAdmin(connection).Messages.FindByKeyAsync(topic, "Aa", max: max, cancellationToken: Ct);
 

@@ -105,6 +105,7 @@ public sealed class FaultyNetworkTests : IAsyncDisposable
         _network.Change("n1", faults => faults with { DelayMs = 200 });
         for (byte i = 0; i < 20; i++) Assert.True(here.WriteAsync(new[] { i }, Ct).AsTask().IsCompletedSuccessfully);
         var reading = ReadAsync(there, 20);
+        await Eventually.TrueAsync("the delay to begin", () => _time.HasWaitingTimer);
         _time.Advance(TimeSpan.FromMilliseconds(199));
         await StaysOpenAsync(reading);
         _time.Advance(TimeSpan.FromMilliseconds(1));

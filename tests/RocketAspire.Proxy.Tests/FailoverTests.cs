@@ -56,7 +56,8 @@ public sealed class FailoverTests
         await using var proxy = await cluster.StartProxyAsync(static options => options with { SendTimeout = TimeSpan.FromSeconds(1) });
         using var caller = new Caller(proxy);
         var topic = await cluster.TopicAsync();
-        await caller.SentAsync(Caller.Text(topic, "one"));
+        // On a busy machine, this send too can exceed the short timeout.
+        await Eventually.TrueAsync("a first send", async () => (await caller.SendAsync(Caller.Text(topic, "one"))).Status.Code == Code.Ok);
         await cluster.StopBrokerAsync("broker-a");
         // Without a deadline, the proxy's own timeout ends the call, and gRPC doesn't replace a late answer.
         var request = new SendMessageRequest { Messages = { Caller.Text(topic, "two") } };

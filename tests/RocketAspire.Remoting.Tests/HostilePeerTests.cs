@@ -112,6 +112,7 @@ public sealed class HostilePeerTests
         for (var i = 0; i < Requests; i++) writer.Write(all, new RemotingCommand { Code = 1, Opaque = i });
         var sending = socket.SendAsync(all.WrittenMemory, Ct).AsTask();
 
+        await Eventually.TrueAsync("the first answer", () => Volatile.Read(ref done) > 0);
         // 4,000 answers are 250 MiB; what the server holds is its limit and what the two kernels' buffers take.
         await StandsStillAsync(() => Volatile.Read(ref done));
         var paused = Volatile.Read(ref done);

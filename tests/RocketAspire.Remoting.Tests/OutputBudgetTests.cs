@@ -65,8 +65,9 @@ public sealed class OutputBudgetTests
         }));
         for (var i = 0; i < Peers; i++)
         {
+            var before = Volatile.Read(ref answered);
             using var peer = await AskAsync(loop, Counted, Requests);
-            await Eventually.TrueAsync("some answers to wait", () => budget.Used > 0);
+            await Eventually.TrueAsync("new answers to wait", () => Volatile.Read(ref answered) > before && budget.Used > 0);
             // A reset: what it asked last may have been read already.
             peer.LingerState = new LingerOption(enable: true, seconds: 0);
         }

@@ -21,6 +21,15 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
+    /// <summary>Whether a timer waits. One that another thread creates after the clock has moved is due that much later.</summary>
+    public bool HasWaitingTimer
+    {
+        get
+        {
+            lock (_gate) return _timers.Exists(static timer => timer.Due != TimeSpan.MaxValue);
+        }
+    }
+
     public override long GetTimestamp()
     {
         lock (_gate) return _elapsed.Ticks;

@@ -133,10 +133,13 @@ public sealed class DrainTests
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         await RunAsync(server, "topic create Orders --queues 1 --broker broker-a", "message send Orders x");
-        var draining = DrainAsync(server, "--copy", "--wait", "3s");
-        await Eventually.TrueAsync("the closed route", async () => await WritersAsync(server, "Orders") is ["broker-b"]);
-        await server.Broker.StopAsync();
-        Assert.Equal(3, (await draining).ExitCode);
+        var errors = new LineTrigger("watching until", server.Broker.StopAsync);
+        string[] line = ["broker", "drain", "broker-a", "--copy", "--quiet", "30ms", "-n", server.ConnectionString];
+
+        var run = await ToolRun.OfAsync(host => host with { Errors = errors }, line);
+
+        Assert.True(errors.HasFired);
+        Assert.Equal(3, run.ExitCode);
     }
 
     [Fact]
@@ -201,7 +204,8 @@ public sealed class DrainTests
         await RunAsync(server, "topic create Orders --queues 1 --broker broker-a");
         await server.SendAsync(new("Orders", "x"u8.ToArray()), Ct);
         var draining = ToolRun.OfAsync(server, "broker", "drain", "broker-a", "--copy", "--quiet", "2s", "--abandon", "Orders");
-        while (!draining.IsCompleted) await server.SendAsync(new("Orders", "x"u8.ToArray()), Ct);
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (!draining.IsCompleted && await pace.WaitForNextTickAsync(Ct)) await server.SendAsync(new("Orders", "x"u8.ToArray()), Ct);
         Assert.Equal(1, (await draining).ExitCode);
         Assert.Contains("still arrive", (await draining).Output, StringComparison.Ordinal);
     }

@@ -48,16 +48,16 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
             Stop = TestContext.Current.CancellationToken,
         };
         var code = await ToolCommand.RunAsync(args, change(host));
-        return new ToolRun(code, output.ToString(), errors.ToString());
+        // A command that takes over two seconds also reports its progress.
+        var withoutProgress = Regex.Replace(errors.ToString(), @"^[a-z ]+ \d+ .+, \d+ a second\r?\n", "", RegexOptions.Multiline);
+        return new ToolRun(code, output.ToString(), withoutProgress);
     }
 
     /// <summary>A failure is one line with the cause and the next step.</summary>
     public void Failed(int exitCode, params string[] words)
     {
         Assert.True(exitCode == ExitCode, $"the exit code is {ExitCode}, not {exitCode}: {Errors}");
-        // A command that takes over two seconds also reports its progress.
-        var failure = Regex.Replace(Errors, @"^[a-z ]+ \d+ .+, \d+ a second\r?\n", "", RegexOptions.Multiline);
-        Assert.Matches(@"\Arocketmq: [^\n]*\n\z", failure);
+        Assert.Matches(@"\Arocketmq: [^\n]*\n\z", Errors);
         foreach (var word in words) Assert.Contains(word, Errors, StringComparison.Ordinal);
     }
 }

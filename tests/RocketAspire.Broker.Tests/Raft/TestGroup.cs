@@ -149,19 +149,15 @@ internal sealed class TestGroup : IAsyncDisposable
                 () => acknowledged.All(node.Bodies(topic, queueId).ToHashSet(StringComparer.Ordinal).Contains));
         }
 
-        await Eventually.TrueAsync(
-            "all logs to be the same: "
-                + string.Join(
-                    ", ",
-                    Running.Select(static node =>
-                        $"{node.Peer.Id} {node.Broker!.Store.ConfirmOffset} of {node.Broker.Store.MaxPhysicalOffset}"
-                    )
-                ),
-            () =>
-                Running.Select(static node => (node.Broker!.Store.MaxPhysicalOffset, node.Broker.Store.ConfirmOffset)).Distinct().Count()
-                == 1
-        );
-        Assert.Single(Running.Select(static node => Convert.ToHexString(node.LogBytes())).Distinct());
+        // A leader also appends by itself, so only the lengths of the very bytes that are compared say that all logs end together.
+        List<byte[]> logs = [];
+        await TrueAsync("all logs to be equally long and equally confirmed", () =>
+        {
+            logs = [.. Running.Select(static node => node.LogBytes())];
+            var places = Running.Select(static node => (node.Broker!.Store.MaxPhysicalOffset, node.Broker.Store.ConfirmOffset));
+            return Task.FromResult(places.Distinct().Count() == 1 && logs.DistinctBy(static log => log.Length).Count() == 1);
+        });
+        Assert.Single(logs.Select(Convert.ToHexString).Distinct());
     }
 
     public Task<RemotingCommand> InvokeAsync(GroupNode node, RemotingCommand request) => InvokeAsync(node.Address, request);

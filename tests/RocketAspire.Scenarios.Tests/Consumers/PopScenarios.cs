@@ -138,7 +138,8 @@ internal static class PopScenarios
         OrUnsupportedAsync(async () =>
         {
             var topic = await scenario.TopicAsync();
-            var options = await PoppingAsync(scenario, topic) with { InvisibleTime = Short };
+            // A renewal may come half of this time late.
+            var options = await PoppingAsync(scenario, topic) with { InvisibleTime = 2 * Short };
             var calls = new ConcurrentQueue<RocketMQReceivedMessage>();
             var inboxes = await Task.WhenAll(scenario.ConsumeAsync(options, HandleAsync), scenario.ConsumeAsync(options, HandleAsync));
             await scenario.SendAsync(topic, "0");
@@ -149,7 +150,7 @@ internal static class PopScenarios
             {
                 calls.Enqueue(message);
                 var first = message.InvisibleUntil;
-                await scenario.UntilAsync("renewals for three invisible times", () => message.InvisibleUntil > first + (3 * Short));
+                await scenario.UntilAsync("renewals for two invisible times", () => message.InvisibleUntil > first + (4 * Short));
                 return ConsumeResult.Success;
             }
         });
