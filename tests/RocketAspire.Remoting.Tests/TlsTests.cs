@@ -170,6 +170,17 @@ public sealed class TlsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_timeout_that_fires_as_its_handshake_ends_throws_nothing_on_the_timers_thread()
+    {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
+        var clock = new LateTimers();
+        await using var server = TlsServer.Create(new TlsSettings(), clock, new CollectedLogs())!;
+        await Assert.ThrowsAnyAsync<IOException>(async () => await server.SecureAsync(0x16, new MemoryStream(), Ct));
+
+        Assert.Null(Record.Exception(Assert.Single(clock.Callbacks)));
+    }
+
+    [Fact]
     public async Task Half_a_handshake_delays_no_other_client_and_ends_with_the_server()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);

@@ -173,13 +173,8 @@ internal sealed class HaServer(
     /// <summary>Reads who the slave is and where it begins; null when it isn't to be served.</summary>
     private async Task<Greeting?> GreetAsync(HaConnection connection)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        using var timer = time.CreateTimer(
-            static source => ((CancellationTokenSource)source!).Cancel(),
-            limit,
-            options.HaHousekeepingInterval,
-            Timeout.InfiniteTimeSpan
-        );
+        using var timeout = new CancellationTokenSource(options.HaHousekeepingInterval, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token, timeout.Token);
         if (await connection.ReadReportAsync(limit.Token).ConfigureAwait(false) is not { } first) return null;
         if (first < 0)
         {

@@ -95,13 +95,8 @@ public sealed class TlsServer : IAsyncDisposable
 
         // The first connection may create the certificate, and that time doesn't count against the peer.
         var options = Volatile.Read(ref _options).Value;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var timer = _time.CreateTimer(
-            static state => ((CancellationTokenSource)state!).Cancel(),
-            limit,
-            HandshakeTimeout,
-            Timeout.InfiniteTimeSpan
-        );
+        using var timeout = new CancellationTokenSource(HandshakeTimeout, _time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         var secured = new SslStream(stream, leaveInnerStreamOpen: false);
         try
         {
