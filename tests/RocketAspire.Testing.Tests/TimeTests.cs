@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Testing.Tests;
 
@@ -125,10 +126,14 @@ public sealed class TimeTests
         await producer.SendAsync(Clients.Message("orders", "twice"), Ct);
         await server.WaitForDelayedAsync("orders", cancellationToken: Ct);
 
-        var early = await Assert.ThrowsAsync<TimeoutException>(
-            () => server.WaitUntilConsumedAsync("orders", "workers", TimeSpan.FromMilliseconds(100), Ct));
-        Assert.StartsWith(
-            "Waited 0.1 s for group workers to consume topic orders: 1 messages are left.", early.Message, StringComparison.Ordinal);
+        // The first attempt counts too, until the consumer has committed it.
+        await Eventually.TrueAsync("only the retry to be left", async () =>
+        {
+            var early = await Assert.ThrowsAsync<TimeoutException>(
+                () => server.WaitUntilConsumedAsync("orders", "workers", TimeSpan.FromMilliseconds(100), Ct));
+            return early.Message.StartsWith(
+                "Waited 0.1 s for group workers to consume topic orders: 1 messages are left.", StringComparison.Ordinal);
+        });
         server.Advance(TimeSpan.FromMinutes(1));
         await server.WaitUntilConsumedAsync("orders", "workers", cancellationToken: Ct);
     }

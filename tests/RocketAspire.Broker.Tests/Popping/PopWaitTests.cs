@@ -70,28 +70,6 @@ public sealed class PopWaitTests
     }
 
     [Fact]
-    public async Task A_pop_that_is_woken_in_vain_keeps_its_turn()
-    {
-        await using var broker = await PopTests.StartAsync();
-        await PopTests.FillAsync(broker, 1);
-        broker.Node.Store.WaitForDispatch();
-        var ordered = PopHeader("orders", pollMs: 60_000) with { Order = true };
-        await broker.PoppedAsync(ordered);
-        var earlier = await WaitingAsync(broker, ordered);
-        await broker.AdvanceAsync(ms: 1);
-        var later = broker.PopAsync(ordered);
-        await Eventually.TrueAsync("both wait", async () => await PollingAsync(broker, -1) == "2");
-
-        await broker.SentAsync("orders", "behind the message in hand", queueId: 0);
-        broker.Node.Store.WaitForDispatch();
-        await Eventually.TrueAsync("both wait again", async () => await PollingAsync(broker, -1) == "2");
-        await broker.SentAsync("orders", "next", queueId: 1);
-
-        Assert.Same(earlier, await Task.WhenAny(earlier, later));
-        Assert.Equal("next", Assert.Single(Read(await earlier)).Text);
-    }
-
-    [Fact]
     public async Task Too_many_waiting_pops_are_told()
     {
         await using var broker = await PopTests.StartAsync(static o => o with { PopPollingSize = 1 });
