@@ -3,7 +3,7 @@ using System.Text;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Client.Tests.Scripted;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>What the producer was told of each message, and what handlers made of each delivery.</summary>
 internal sealed class History : IClientObserver

@@ -4,7 +4,7 @@ using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>
 /// What the members of a popping group did with each message. It checks the order when a handler begins, and each acknowledgement when it

@@ -1,9 +1,9 @@
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using static RocketAspire.Client.Tests.Model.ModelSteps;
+using static RocketAspire.Client.Long.Tests.ModelSteps;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>Members that pop against brokers that misbehave. ROCKETASPIRE_CLIENT_SEED repeats a run's choices.</summary>
 public sealed class PopModelTests

@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>
 /// Makes brokers misbehave in every way that the protocol allows: they answer late, twice or never, with any error code, close connections,

@@ -2,9 +2,9 @@ using System.Text;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
-using static RocketAspire.Client.Tests.Model.ModelSteps;
+using static RocketAspire.Client.Long.Tests.ModelSteps;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>A producer and consumers against brokers that misbehave. ROCKETASPIRE_CLIENT_SEED repeats a run's choices.</summary>
 public sealed class ClientModelTests

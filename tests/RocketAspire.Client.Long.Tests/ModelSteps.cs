@@ -2,7 +2,7 @@ using System.Globalization;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.TestSupport;
 
-namespace RocketAspire.Client.Tests.Model;
+namespace RocketAspire.Client.Long.Tests;
 
 /// <summary>What the model tests of queues and of pop share.</summary>
 internal static class ModelSteps

@@ -1,0 +1,3 @@
+using RocketAspire.TestSupport;
+
+[assembly: AssemblyFixture(typeof(TestClocks))]
