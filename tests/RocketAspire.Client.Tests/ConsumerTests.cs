@@ -25,18 +25,18 @@ public sealed class ConsumerTests
         }
 
         var received = new Received();
-        var (calls, mayPass) = (0, new TaskCompletionSource());
+        var (calls, mayPass) = (0, false);
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
         {
             if (Received.Text(message) == "3") Interlocked.Increment(ref calls);
-            if (Received.Text(message) == "3" && !mayPass.Task.IsCompleted) return new(ConsumeResult.Suspend);
+            if (Received.Text(message) == "3" && !Volatile.Read(ref mayPass)) return new(ConsumeResult.Suspend);
             if (Received.Text(message) == "5" && message.ReconsumeTimes == 0) throw new InvalidOperationException("first time");
             return received.HandleAsync(message, default);
         }, Ct);
 
         await received.HasAsync(13);
         await Eventually.TrueAsync("a second attempt", () => Volatile.Read(ref calls) > 1);
-        mayPass.SetResult();
+        Volatile.Write(ref mayPass, true);
 
         await received.HasAsync(20);
         Assert.Equal(Enumerable.Range(0, 10), received.Texts.Select(int.Parse).Where(static i => i < 100));

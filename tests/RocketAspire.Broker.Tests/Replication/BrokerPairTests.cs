@@ -41,16 +41,16 @@ public sealed class BrokerPairTests : IAsyncDisposable
         await master.SentAsync("Orders", "one");
         await Eventually.TrueAsync("the slave to know the topic", () => slave.Node.Tables.Topics.Find("Orders") is not null);
         await Eventually.TrueAsync("the slave to hold the message", () => slave.Store.QueueBounds("Orders", 0).Max == 1);
-        var info = KvTable.Decode((await slave.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
         var stored = slave
             .Store.Queues.Where(static queue => queue.Topic is "T" or "Orders")
             .Sum(queue => slave.Store.QueueBounds(queue.Topic, queue.QueueId).Max);
-        Assert.Equal(stored.ToString(CultureInfo.InvariantCulture), info["msgPutTotalTodayNow"]);
+        await Eventually.TrueAsync("the slave to count its messages", async () =>
+        {
+            var info = KvTable.Decode((await slave.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
+            return info["msgPutTotalTodayNow"] == stored.ToString(CultureInfo.InvariantCulture);
+        });
         await master.DisposeAsync();
-        Assert.Equal(
-            "one",
-            Assert.Single(await slave.PulledAsync("Orders")).Body.ToArray().Select(b => (char)b).Aggregate("", (text, c) => text + c)
-        );
+        Assert.Equal("one", TestBroker.Text(Assert.Single(await slave.PulledAsync("Orders"))));
         Assert.NotEqual(ResponseCode.Success, (await slave.SendAsync("Orders", "two")).Code);
     }
 
