@@ -19,8 +19,8 @@ public sealed class GeneratedKeysTests : IDisposable
         + "5.1.3 5.1.4 5.2.0 5.3.0 5.3.1 5.3.2 5.3.3 5.4.0 5.5.0";
 
     /// <summary>
-    /// Node, first release, last release, keys. The ranges come from the setters of the settings classes at Apache's tags up to 5.3.3, and
-    /// not from the product's table. A key of 5.3.3 has no last release.
+    /// Node, first release, last release, keys. The ranges come from the setters of the settings classes at Apache's tags up to 5.5.0, and
+    /// not from the product's table. A key of 5.5.0 has no last release.
     /// </summary>
     private const string Setters =
         """
@@ -38,6 +38,7 @@ public sealed class GeneratedKeysTests : IDisposable
         broker 5.3.0 - authenticationEnabled authenticationMetadataProvider authorizationEnabled authorizationMetadataProvider
         broker 5.3.0 - innerClientAuthenticationCredentials
         broker 5.3.2 - recallMessageEnable timerEnableRetryUntilSuccess
+        broker 5.4.0 - commitLogRecoverMaxNum
         namesrv 4.7.0 - configStorePath kvConfigPath listenPort
         namesrv 5.0.0 - bindAddress controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId controllerStorePath
         namesrv 5.0.0 - enableControllerInNamesrv
@@ -75,6 +76,21 @@ public sealed class GeneratedKeysTests : IDisposable
             Assert.NotEmpty(generated[setter.Key]);
             Assert.DoesNotContain(generated[setter.Key], release => release < setter.First || release > setter.Last);
         });
+    }
+
+    [Theory]
+    [InlineData("5.3.3", null)]
+    [InlineData("5.4.0", "1000000000")]
+    [InlineData("5.5.0", "1000000000")]
+    public void A_broker_builds_its_queues_from_its_whole_log_also_in_a_folder_that_is_upgraded(string release, string? files)
+    {
+        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        publisher.Publish(PlanPublisher.Usual, "image-tag=4.9.8");
+
+        publisher.Publish(PlanPublisher.Usual, "image-tag=" + release);
+
+        var brokers = publisher.Record.Nodes.Where(static node => !node.IsNameServer);
+        Assert.Equal([files, files, files, files], brokers.Select(static node => node.Settings.Get("commitLogRecoverMaxNum")));
     }
 
     [Theory]

@@ -17,6 +17,9 @@ internal static class ProductionSettings
     /// <summary>Apache's default.</summary>
     public const int MetricsPort = 5557;
 
+    /// <summary>From 5.4.0 on, a starting broker builds its queues from at most this many files of its log, by default from 10.</summary>
+    public const string RecoveredFiles = "commitLogRecoverMaxNum";
+
     /// <summary>Brokers of one host need different ports for their metrics.</summary>
     private const int MetricsPortDistance = 4;
 
@@ -70,6 +73,8 @@ internal static class ProductionSettings
             yield return ("enableMultiDispatch", "true");
         }
 
+        // No store has that many. An ordinary start reads no more for it, because it stops at the last file that the queues know.
+        yield return (RecoveredFiles, "1000000000");
         yield return ("metricsExporterType", "PROM");
         // The default is the advertised address, which may be a router's.
         yield return ("metricsPromExporterHost", "0.0.0.0");

@@ -17,6 +17,7 @@ public sealed class SharedDefaultsTests
             "only a cluster in which the loss of one host hits all groups gets them"),
         ("fileReservedTime diskSpaceCleanForciblyRatio diskSpaceWarningLevelRatio", "retention depends on the host's disk"),
         ("metricsExporterType metricsPromExporterHost metricsPromExporterPort", "only Prometheus sees them"),
+        ("commitLogRecoverMaxNum", "only a store that rocketmq recover has filled has a log without queues"),
         ("timerEnableRetryUntilSuccess", "it avoids a defect of Apache, and groups that were published without it don't get it"),
         ("enableLmq enableMultiDispatch", "they move the offsets of kept data to another file, so they come with the first Lite topic"),
     ];

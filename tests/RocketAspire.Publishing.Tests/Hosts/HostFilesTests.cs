@@ -20,7 +20,7 @@ public sealed class HostFilesTests : IDisposable
     [
         "brokerIP1", "brokerIP2", "enableLmq", "enableMultiDispatch", "enablePropertyFilter", "metricsExporterType",
         "metricsPromExporterHost", "metricsPromExporterPort", "recallMessageEnable", "registerNameServerPeriod", "slaveReadEnable",
-        "timerEnableRetryUntilSuccess",
+        "timerEnableRetryUntilSuccess", "commitLogRecoverMaxNum",
     ];
 
     private static readonly string[] OfSynchronousMasters =
