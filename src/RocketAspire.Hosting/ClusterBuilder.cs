@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
@@ -13,6 +11,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
@@ -34,13 +33,11 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     private readonly IDistributedApplicationBuilder _app;
     private readonly IResourceBuilder<RocketMQClusterResource> _cluster;
-    private readonly PublishRequest? _publish;
     private readonly ClusterPorts _ports;
     private readonly WebConsole _console;
     private readonly LateSettings _late;
     private readonly List<GivenSetting> _chosen = [];
     private readonly bool _sharesDataPath;
-    private readonly bool _hasOwnPorts;
 
     // Each with its place among the plan's settings, because a later setting wins.
     private readonly List<(int Place, string Key, ParameterResource Value, string? Broker)> _parameterSettings = [];
@@ -56,7 +53,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private bool _wantsProxyRemoting;
     private int? _proxyRemotingPort;
     private string? _distributionHome;
-    private IReadOnlyCollection<string>? _generatedSecrets;
     private IReadOnlyList<string> _problems = [];
 
     private ClusterBuilder(IDistributedApplicationBuilder app, IResourceBuilder<RocketMQClusterResource> cluster)
@@ -65,12 +61,12 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         _late = new LateSettings(app, cluster.Resource);
         var request = new ClusterRequest(new());
         Try(() => request = ReadRequest());
-        (_settings, _sharesDataPath, _hasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
-        PublishRequest? publish = null;
-        if (request.MayPublish) Try(() => publish = PublishRequest.From(_settings));
-        _publish = publish;
+        (_settings, _sharesDataPath, HasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
+        Publisher = new(cluster, this);
+        if (request.MayPublish) Try(() => Publisher.Switch = PublishRequest.From(_settings));
         // A wrong setting must not turn a wish to publish into a run, for whose end a pipeline would wait.
-        var isPublished = publish is not null || (_settingsProblem is not null && ClusterRequest.AsksToPublish(app, cluster.Resource));
+        var isPublished = Publisher.Switch is not null
+            || (_settingsProblem is not null && ClusterRequest.AsksToPublish(app, cluster.Resource));
         _runs = !isPublished && !app.ExecutionContext.IsPublishMode;
         Engine = NodeEngine.Create(app, _settings with { Engine = ClusterEngine.Embedded });
         if (_runs) ChooseEngine();
@@ -81,7 +77,12 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     public NodeEngine Engine { get; private set; }
 
-    public PublishChoices Publishing { get; } = new();
+    public ClusterPublisher Publisher { get; }
+
+    public RocketMQSettings Settings => _settings;
+
+    /// <inheritdoc cref="ClusterRequest.HasOwnPorts"/>
+    public bool HasOwnPorts { get; }
 
     /// <summary>The cluster's topology without the settings that administrators changed; null while the plan can't work.</summary>
     public ClusterTopology? Planned { get; private set; }
@@ -124,9 +125,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public bool IsDisplaced => _ports.IsDisplaced;
 
     public bool WantsProxyRemoting => _settings.ProxyRemoting ?? _wantsProxyRemoting;
-
-    /// <summary>Its place among the AppHost's clusters, from 0.</summary>
-    private int Number => _app.Resources.OfType<RocketMQClusterResource>().TakeWhile(c => c != _cluster.Resource).Count();
 
     public ClusterPlan Finished => _plan.With(_settings) with
     {
@@ -176,7 +174,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         List<GivenSetting> chosen =
             [.. from one in options where one.Value is not null select new GivenSetting(one.Option.Name, call, one.Value!)];
-        Publishing.AddOfRuns(call, chosen);
+        Publisher.Choices.AddOfRuns(call, chosen);
         if (!_runs || _settingsProblem is not null) return;
         // The tag of RunAsContainer wins over the pinned release, in whichever order they come.
         _chosen.RemoveAll(one => one.Shown == call && call == PublishChoices.ReleaseCall);
@@ -190,7 +188,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseDistribution(string call, string? home)
     {
         _distributionHome = home is null ? null : Path.GetFullPath(home, _app.AppHostDirectory);
-        Publishing.DistributionHome = _distributionHome;
+        Publisher.Choices.DistributionHome = _distributionHome;
         Choose(call, (ClusterOptions.Engine, "distribution"));
     }
 
@@ -222,7 +220,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <param name="volume">What containers keep their stores in instead, each in a volume whose name begins so.</param>
     public void UseDataPath(string path, string? volume = null)
     {
-        Publishing.AddOfRuns(volume is null ? "WithDataPath or WithDataBindMount" : "WithDataVolume", []);
+        Publisher.Choices.AddOfRuns(volume is null ? "WithDataPath or WithDataBindMount" : "WithDataVolume", []);
         if (_settings.DataPath is not null || _settings.Get(ClusterOptions.TemporaryData) == true || !_runs) return;
         Try(() =>
         {
@@ -237,7 +235,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseProxyRemoting(int? port)
     {
         (_wantsProxyRemoting, _proxyRemotingPort) = (true, port);
-        if (port is not null) Publishing.AddOfRuns("the port of WithProxyRemoting", []);
+        if (port is not null) Publisher.Choices.AddOfRuns("the port of WithProxyRemoting", []);
         if (_runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
             _cluster.Resource.Notices.Warn($"{Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
         Plan();
@@ -251,70 +249,15 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             OnDemandBuilds.BuildBeforeStart(_cluster, service, service.GetProjectMetadata().ProjectPath, service.Name);
     }
 
-    /// <summary>The output folder as the user gave it; null when the cluster is to run.</summary>
-    /// <exception cref="RocketMQSettingException">The settings are wrong, or the cluster isn't to be published.</exception>
-    public string? OutputPath()
-    {
-        if (_runs || _app.ExecutionContext.IsPublishMode) return null;
-        if (_settingsProblem is not null) throw _settingsProblem;
-        if (PublishStep.Publishes(_cluster.Resource)) return _publish!.OutputPath;
-        throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
-    }
-
-    /// <summary>What <c>--publish</c> writes into the folder.</summary>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public PublishedCluster ToPublish(FormerFolder folder) =>
-        Publish(_publish!.With(Publishing.Over(_settings)).Beside(_hasOwnPorts ? 0 : Number).Into(folder));
-
-    /// <summary>What is to be published with the application.</summary>
-    /// <param name="environment">Where the application is to run; null when no cluster can run there.</param>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public PublishRequest BesideApplication(PublishTarget? environment)
+    /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
+    public void DemandSoundSettings()
     {
         if (_settingsProblem is not null) throw _settingsProblem;
-        var usual = environment ?? PublishTarget.Compose;
-        return PublishRequest.BesideApplication(Publishing.Over(_settings), usual, Name, Number * PortBlock.Step);
-    }
-
-    /// <summary>Makes the secrets of the folder the values of their parameters. Only the first call has an effect.</summary>
-    public IReadOnlyCollection<string> KeepSecrets(FormerFolder folder, DeploymentCache? cache = null) =>
-        _generatedSecrets ??= KeptSecrets.Apply(_cluster.Resource, _app.Configuration, folder.EditedSecrets, cache);
-
-    /// <param name="request">With its folder.</param>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public PublishedCluster Publish(PublishRequest request)
-    {
-        ThrowIfVolumesAreShared(request.Target);
-        request = Publishing.Describe(request, _settings) with
-        {
-            GeneratedSecrets = KeepSecrets(request.Former),
-            SecretParameters = KeptSecrets.ParametersOf(_cluster.Resource),
-        };
-        return PublishedCluster.Make(request, Completed());
-    }
-
-    private void ThrowIfVolumesAreShared(PublishTarget target)
-    {
-        if (target == PublishTarget.Hosts) return;
-        var (option, key) = target == PublishTarget.Compose
-            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
-            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
-        if (_settings.Get(option) is not { } project) return;
-        var users = _app.Resources.OfType<RocketMQClusterResource>().Count(one => ProjectOf(one) == project);
-        if (users <= 1) return;
-        throw new RocketMQSettingException(
-            $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
-
-        string? ProjectOf(RocketMQClusterResource one)
-        {
-            var usual = target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null;
-            return Of(one)._settings.Get(option) ?? usual;
-        }
     }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
     /// <exception cref="RocketMQSettingException">A parameter has no value, or a wrong one.</exception>
-    private ClusterPlan Completed()
+    public ClusterPlan Completed()
     {
         if (_isComplete) return Finished;
         var settings = _plan.Settings;

@@ -25,7 +25,7 @@ public static class RocketMQPublishingExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(hosts);
-        ClusterBuilder.Of(builder).Publishing.SetTarget(target, hosts);
+        ClusterPublisher.Of(builder).Choices.SetTarget(target, hosts);
         return builder;
     }
 
@@ -36,7 +36,7 @@ public static class RocketMQPublishingExtensions
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithoutDeployment(this IResourceBuilder<RocketMQClusterResource> builder)
     {
-        ClusterBuilder.Of(builder).Publishing.IsDeploymentOff = true;
+        ClusterPublisher.Of(builder).Choices.IsDeploymentOff = true;
         return builder;
     }
 
@@ -71,7 +71,7 @@ public static class RocketMQPublishingExtensions
     public static IResourceBuilder<RocketMQClusterResource> PublishOnHost(
         this IResourceBuilder<RocketMQClusterResource> builder, string node, string host)
     {
-        ClusterBuilder.Of(builder).Publishing.Add(nameof(PublishOnHost), (ClusterOptions.NodeHosts, $"{node}={host}"));
+        ClusterPublisher.Of(builder).Choices.Add(nameof(PublishOnHost), (ClusterOptions.NodeHosts, $"{node}={host}"));
         return builder;
     }
 
@@ -93,7 +93,7 @@ public static class RocketMQPublishingExtensions
         this IResourceBuilder<RocketMQClusterResource> builder, string? heap = null, int? brokerCpus = null, string? claimSize = null,
         string? claimClass = null)
     {
-        ClusterBuilder.Of(builder).Publishing.Add(nameof(PublishWithResources), (ClusterOptions.Heap, heap),
+        ClusterPublisher.Of(builder).Choices.Add(nameof(PublishWithResources), (ClusterOptions.Heap, heap),
             (ClusterOptions.BrokerCpus, brokerCpus?.ToString(CultureInfo.InvariantCulture)), (ClusterOptions.ClaimSize, claimSize),
             (ClusterOptions.ClaimClass, claimClass));
         return builder;

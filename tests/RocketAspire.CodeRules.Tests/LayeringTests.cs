@@ -39,8 +39,9 @@ public sealed class LayeringTests
         ],
         ["RocketAspire.Clusters"] = ["RocketAspire.Client", "RocketAspire.Operations"],
         ["RocketAspire.Local"] = ["RocketAspire.Clusters", "RocketAspire.NameServer", "RocketAspire.Broker"],
-        ["RocketAspire.Hosting"] = ["RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.Operations"],
-        ["RocketAspire.Tool"] = ["RocketAspire.Operations", "RocketAspire.Local", "RocketAspire.Proxy"],
+        ["RocketAspire.Production"] = ["RocketAspire.Clusters", "RocketAspire.Operations"],
+        ["RocketAspire.Hosting"] = ["RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.Operations", "RocketAspire.Production"],
+        ["RocketAspire.Tool"] = ["RocketAspire.Operations", "RocketAspire.Local", "RocketAspire.Production", "RocketAspire.Proxy"],
         ["RocketAspire.Bench"] = ["RocketAspire.Client", "RocketAspire.Server", "RocketAspire.Local", "RocketAspire.Testing"],
         ["RocketAspire.Benchmarks"] = ["RocketAspire.Client", "RocketAspire.Store"],
         ["RocketAspire.OutboxBench"] = ["RocketAspire.Cap", "RocketAspire.EntityFrameworkCore"],
@@ -98,7 +99,7 @@ public sealed class LayeringTests
             .SelectMany(file => (
                     file.StartsWith("src/RocketAspire.Store/", StringComparison.Ordinal) ? forbiddenInStore
                     : file.StartsWith("src/RocketAspire.Protocol/", StringComparison.Ordinal) ? forbiddenInProtocol
-                    : file.StartsWith("src/RocketAspire.Clusters/", StringComparison.Ordinal) ? forbiddenInClusters
+                    : file.Split('/') is ["src", "RocketAspire.Clusters" or "RocketAspire.Production", ..] ? forbiddenInClusters
                     : file.Split('/') is ["bench", "RocketAspire.Bench", _] ? forbiddenInLoadTool
                     : []
                 ).Where(word => Repository.Lines(file).Any(line => line.Contains(word, StringComparison.Ordinal))).Select(word => $"{file} speaks of {word}"))

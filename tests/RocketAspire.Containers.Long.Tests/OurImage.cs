@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using RocketAspire.Clusters.Programs;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Production.Programs;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Long.Tests;

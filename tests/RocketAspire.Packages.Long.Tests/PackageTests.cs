@@ -25,6 +25,7 @@ public sealed class PackageTests : IDisposable
                 "build/RocketAspire.Hosting.targets",
                 "lib/net10.0/RocketAspire.Hosting.dll",
                 "lib/net10.0/RocketAspire.Operations.dll",
+                "lib/net10.0/RocketAspire.Production.dll",
                 "tools/server/RocketAspire.Server.dll",
                 "tools/server/RocketAspire.Server.runtimeconfig.json",
                 "tools/server/RocketAspire.Broker.dll",

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Long.Tests;

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Publishing.Tests.Hosts;
 using RocketAspire.TestSupport;
 

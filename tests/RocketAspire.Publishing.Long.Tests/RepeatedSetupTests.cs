@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 

@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;

@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;

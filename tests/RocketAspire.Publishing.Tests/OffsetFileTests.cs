@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;

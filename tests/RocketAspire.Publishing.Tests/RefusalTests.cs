@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;

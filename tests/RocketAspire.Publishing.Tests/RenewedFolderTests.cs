@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 

@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Scenarios.Tests.Combinations;
 using RocketAspire.Scenarios.Tests.Harness;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using RocketAspire.Clusters.Publishing.Kubernetes;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Kubernetes;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Tests.Deployments;
 

@@ -1,9 +1,10 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Drills;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Tests.Deployments;
 
 namespace RocketAspire.Tool.Long.Tests;
@@ -37,7 +38,7 @@ public sealed class ReleaseDrillTests
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
         var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
 
-        var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
+        var verdict = await new FailoverDrill(cluster.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
 
         Assert.NotNull(verdict.LostOffset);
         var leader = await server.WaitForLeaderAsync(cancellationToken: Ct);
@@ -56,13 +57,13 @@ public sealed class ReleaseDrillTests
         using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
         deployment.Stopped = _ => deployment.CommitAtSlaveAsync(1);
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
-        await new MessageSender(cluster.Session.Connection)
+        await new MessageSender(cluster.Connection)
             .SendAsync(addresses["broker-a"], new("Orders", "broker-a", 0), new("Orders", "one"u8.ToArray()), Ct);
         List<string> said = [];
         var settings = new RestartSettings(Eventually.Limit) { ClosesTopics = true, RoutePoll = TimeSpan.FromMilliseconds(400) };
         var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", settings, said.Add);
 
-        var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, said.Add).RunAsync(Ct);
+        var verdict = await new FailoverDrill(cluster.Connection, nodes, Eventually.Limit, said.Add).RunAsync(Ct);
 
         Assert.True(verdict.IsPassed, verdict.Conclusion);
         var steps = string.Join('\n', said);
@@ -82,7 +83,7 @@ public sealed class ReleaseDrillTests
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
         var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
 
-        var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
+        var verdict = await new FailoverDrill(cluster.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
 
         Assert.True(verdict.IsPassed, verdict.Conclusion);
     }

@@ -1,9 +1,9 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Tests.Deployments;
 
 namespace RocketAspire.Tool.Long.Tests;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Distribution;
@@ -13,6 +12,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
@@ -10,6 +9,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
+using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Engines;
 

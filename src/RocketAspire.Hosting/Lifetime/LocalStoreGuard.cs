@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lifetime;

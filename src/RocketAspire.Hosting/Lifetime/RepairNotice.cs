@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Drills;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lifetime;

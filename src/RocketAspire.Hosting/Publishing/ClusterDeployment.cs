@@ -1,6 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -17,7 +17,7 @@ internal sealed class ClusterDeployment(
     /// </summary>
     public async Task PrepareAsync(PipelineStepContext context)
     {
-        await target.CheckAsync(context).ConfigureAwait(false);
+        await target.CheckAsync(new DeployContext(context)).ConfigureAwait(false);
         await ServicesGuard.DemandOwnAsync(context, cluster, plan.Run).ConfigureAwait(false);
         if (!plan.WritesLate) await folder.WriteAsync(context).ConfigureAwait(false);
     }
@@ -26,7 +26,7 @@ internal sealed class ClusterDeployment(
     /// <exception cref="RocketMQSettingException">The services must not be deployed.</exception>
     public async Task<StartResult> RunAsync(PipelineStepContext context)
     {
-        var found = await target.CheckAsync(context).ConfigureAwait(false);
+        var found = await target.CheckAsync(new DeployContext(context)).ConfigureAwait(false);
         var ready = await WriteAsync(context, found).ConfigureAwait(false);
         return await StartAsync(context, ready).ConfigureAwait(false);
     }
@@ -41,7 +41,7 @@ internal sealed class ClusterDeployment(
         if (target.Cluster.StartsOver)
         {
             ready = await found.RemoveEmptyNodesAsync().ConfigureAwait(false);
-            StepReport.Warn(context,
+            new DeployContext(context).Warn(
                 $"{target.Place} holds no message, so all its nodes are replaced; its volumes stay, but a node with a new name lacks "
                 + "the topics and accounts that you made by hand");
         }
@@ -56,7 +56,7 @@ internal sealed class ClusterDeployment(
         var started = await ready.StartAsync(keepsRights: servicesFollow).ConfigureAwait(false);
         if (started.HasOldRights && !plan.Run.IncludesFinishStep)
         {
-            StepReport.Warn(context,
+            new DeployContext(context).Warn(
                 $"old accounts or permissions stay in {target.Cluster.Name}; when the services are replaced, run aspire do "
                 + $"deploy-{target.Cluster.Name} with the same -o and -e");
         }

@@ -1,6 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -101,7 +101,7 @@ internal sealed class ClusterPipeline
     {
         // The step deploy-NAME joins them when it knows that the network exists.
         if (_plan.Target is null || _plan.Run.IncludesDeployStep) return Task.CompletedTask;
-        return _plan.Target.JoinServicesAsync(context);
+        return _plan.Target.JoinServicesAsync(new DeployContext(context));
     }
 
     private async Task DeployAsync(PipelineStepContext context) =>
@@ -110,7 +110,7 @@ internal sealed class ClusterPipeline
     private Task FinishAsync(PipelineStepContext context)
     {
         if (_plan.Target is null || !_started.HasOldRights) return Task.CompletedTask;
-        return _plan.Target.RemoveOldRightsAsync(context);
+        return _plan.Target.RemoveOldRightsAsync(new DeployContext(context));
     }
 
     private Task ReportKeptAsync(PipelineStepContext context)

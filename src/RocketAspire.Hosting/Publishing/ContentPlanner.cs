@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -16,8 +16,8 @@ namespace RocketAspire.Hosting.Publishing;
 internal sealed class ContentPlanner(
     IResourceBuilder<RocketMQClusterResource> cluster, PipelineRun run, DeploySite? site, DeploymentCache? cache)
 {
-    private readonly ClusterBuilder _builder = ClusterBuilder.Of(cluster);
-    private readonly DeployedApplication _application = DeployedApplication.Of(cluster.ApplicationBuilder);
+    private readonly ClusterPublisher _publisher = ClusterPublisher.Of(cluster);
+    private readonly DeployedApplication _application = DeployContext.ApplicationOf(cluster.ApplicationBuilder);
 
     /// <returns>The cluster, and the value of <see cref="PublishPlan.WritesLate"/>.</returns>
     /// <exception cref="RocketMQSettingException">The cluster can't be published.</exception>
@@ -74,7 +74,7 @@ internal sealed class ContentPlanner(
     /// <returns>The names of the secrets that this run generates, or takes from a source that may not know the cluster.</returns>
     private List<string> KeepSecrets(EnvironmentFolder place, SiteState? state)
     {
-        var forgetsShared = HasNoOwnCluster(state) && !_builder.Publishing.IsDeploymentOff;
+        var forgetsShared = HasNoOwnCluster(state) && !_publisher.Choices.IsDeploymentOff;
         List<string> known = [.. place.Folder.EditedSecrets.Keys];
         foreach (var secret in CachedSecretsOf(place.Beside))
         {
@@ -82,7 +82,7 @@ internal sealed class ContentPlanner(
             else known.Add(KeptSecrets.VariableOf(cluster.Resource, secret));
         }
 
-        var notChosen = _builder.KeepSecrets(place.Folder, cache);
+        var notChosen = _publisher.KeepSecrets(place.Folder, cache);
         return [.. notChosen.Except(known)];
     }
 
@@ -140,13 +140,13 @@ internal sealed class ContentPlanner(
         PublishRequest request, SiteState? state, List<string> unknownSecrets)
     {
         var record = request.Former.Record;
-        if (site is null || record is null || !IsRedeployment(state)) return (_builder.Publish(request), false);
+        if (site is null || record is null || !IsRedeployment(state)) return (_publisher.Publish(request), false);
         var lacksRecordedSecret = record.Secrets.Intersect(unknownSecrets).Any();
-        if (lacksRecordedSecret) return (_builder.Publish(request), false);
+        if (lacksRecordedSecret) return (_publisher.Publish(request), false);
 
         try
         {
-            var renewed = _builder.Publish(request);
+            var renewed = _publisher.Publish(request);
             var lacksNodes = state.HealthyNodes < record.Active.Count();
             var isRepair = lacksNodes && RecordFile.Write(renewed.Record!) != RecordFile.Write(record);
             if (!isRepair) return (renewed, false);
@@ -160,6 +160,6 @@ internal sealed class ContentPlanner(
             if (!isEmpty) throw;
         }
 
-        return (_builder.Publish(request.StartingOver()), true);
+        return (_publisher.Publish(request.StartingOver()), true);
     }
 }

@@ -2,7 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -26,7 +26,7 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
 
         if (!plan.Run.CanDeploy)
         {
-            await plan.Target.AdmitServicesAsync(context).ConfigureAwait(false);
+            await plan.Target.AdmitServicesAsync(new DeployContext(context)).ConfigureAwait(false);
             return StartResult.NothingLeft;
         }
 
@@ -37,10 +37,10 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
     /// <summary>No deployment can start the cluster, so the services need the addresses of one that runs.</summary>
     private async Task DemandOtherClusterAsync(PipelineStepContext context)
     {
-        var isLeftOnPurpose = !PublishStep.Publishes(cluster.Resource) || ClusterBuilder.Of(cluster).Publishing.IsDeploymentOff;
+        var isLeftOnPurpose = !PublishStep.Publishes(cluster.Resource) || ClusterPublisher.Of(cluster).Choices.IsDeploymentOff;
         if (isLeftOnPurpose) return;
 
-        if (plan.DeployWarning is not null) StepReport.Warn(context, plan.DeployWarning);
+        if (plan.DeployWarning is not null) new DeployContext(context).Warn(plan.DeployWarning);
         var services = ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource);
         if (services.Count == 0) return;
 

@@ -2,8 +2,7 @@ using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Publishing;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -32,7 +31,7 @@ internal sealed class FolderWriter(ParameterResource nameServers, PublishPlan pl
             await task.SucceedAsync(result, token).ConfigureAwait(false);
         }
 
-        foreach (var warning in plan.FolderWarnings) StepReport.Warn(context, warning);
+        foreach (var warning in plan.FolderWarnings) new DeployContext(context).Warn(warning);
         await SummarizeAsync(context).ConfigureAwait(false);
     }
 

@@ -1,8 +1,8 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Access;
+using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Publishing;
 

@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;

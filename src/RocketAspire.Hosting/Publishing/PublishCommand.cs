@@ -1,10 +1,10 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -40,7 +40,7 @@ internal static class PublishCommand
     /// <exception cref="RocketMQSettingException">It can't be done; nothing was written.</exception>
     public static bool Run(IDistributedApplicationBuilder builder, Func<string, string> resolve, TextWriter output)
     {
-        var clusters = builder.Resources.OfType<RocketMQClusterResource>().Select(ClusterBuilder.Of).ToList()
+        var clusters = builder.Resources.OfType<RocketMQClusterResource>().Select(static one => ClusterBuilder.Of(one).Publisher).ToList()
             .FindAll(static cluster => cluster.OutputPath() is not null);
         if (clusters.Count == 0) return false;
         var path = clusters[0].OutputPath()!;

@@ -1,6 +1,6 @@
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
 

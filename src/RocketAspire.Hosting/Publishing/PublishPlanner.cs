@@ -2,9 +2,11 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Targets.Compose;
+using RocketAspire.Production.Targets.Kubernetes;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES002
@@ -19,8 +21,8 @@ namespace RocketAspire.Hosting.Publishing;
 internal sealed class PublishPlanner(
     IResourceBuilder<RocketMQClusterResource> cluster, string nameServers, BeforeStartEvent start, DeploymentCache? cache)
 {
-    private readonly ClusterBuilder _builder = ClusterBuilder.Of(cluster);
-    private readonly DeployedApplication _application = DeployedApplication.Of(cluster.ApplicationBuilder);
+    private readonly ClusterPublisher _publisher = ClusterPublisher.Of(cluster);
+    private readonly DeployedApplication _application = DeployContext.ApplicationOf(cluster.ApplicationBuilder);
     private readonly PublishTarget? _environment = ApplicationEnvironment.Of(start.Model);
     private readonly bool _publishes = PublishStep.Publishes(cluster.Resource);
 
@@ -28,16 +30,16 @@ internal sealed class PublishPlanner(
     {
         try
         {
-            var request = _builder.BesideApplication(_environment);
+            var request = _publisher.BesideApplication(_environment);
             var isUsed = _publishes && IsReached(request) && !IsRunByUser();
             var site = isUsed ? SiteOf(request.Target, token) : null;
-            run = run with { CanDeploy = site is not null && !_builder.Publishing.IsDeploymentOff };
+            run = run with { CanDeploy = site is not null && !_publisher.Choices.IsDeploymentOff };
 
             var contents = new ContentPlanner(cluster, run, site, cache);
             var place = await FoldersOf(run).ChooseAsync(request.GivenProject, contents.ReadTargetAsync).ConfigureAwait(false);
             if (!_publishes)
             {
-                _builder.KeepSecrets(place.Folder, cache);
+                _publisher.KeepSecrets(place.Folder, cache);
                 return new(run);
             }
 
@@ -115,11 +117,9 @@ internal sealed class PublishPlanner(
     private DeploySite? SiteOf(PublishTarget target, CancellationToken token)
     {
         if (target != _environment) return null;
-        if (target == PublishTarget.Compose) return new ComposeSite(start.Services, token);
-
-        List<IResource> environments = [.. start.Model.Resources.OfType<IComputeEnvironmentResource>()];
-        if (!HelmEnvironment.ReachOneKubernetes(environments)) return null;
-        return new KubernetesSite(environments, start.Services, token);
+        var context = new DeployContext(start.Services, start.Model, step: null, token);
+        if (target == PublishTarget.Compose) return new ComposeSite(context);
+        return HelmEnvironment.ReachOneKubernetes(context.Environments) ? new KubernetesSite(context) : null;
     }
 
     private EnvironmentFolders FoldersOf(PipelineRun run)
@@ -132,7 +132,7 @@ internal sealed class PublishPlanner(
     private FolderUse UseOf(PipelineRun run)
     {
         if (run.Deploys) return FolderUse.Deploy;
-        if (run.IsPublish || _builder.Publishing.IsDeploymentOff) return FolderUse.Publish;
+        if (run.IsPublish || _publisher.Choices.IsDeploymentOff) return FolderUse.Publish;
         return FolderUse.Prepare;
     }
 

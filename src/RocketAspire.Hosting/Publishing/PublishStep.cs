@@ -1,7 +1,8 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Publishing.Records;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004

@@ -2,8 +2,8 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Connections;
+using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Publishing;
 

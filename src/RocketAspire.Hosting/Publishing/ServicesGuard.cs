@@ -1,7 +1,7 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Targets.Compose;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -19,8 +19,8 @@ internal static class ServicesGuard
 
         var app = cluster.ApplicationBuilder;
         var names = ServiceConnections.ServicesOf(app, cluster.Resource).ConvertAll(static service => service.Name);
-        var site = new ComposeSite(context.Services, context.CancellationToken);
-        var services = new ComposeServices(context, site, names);
-        await services.DemandOwnAsync(DeployedApplication.Of(app).Environment).ConfigureAwait(false);
+        var step = new DeployContext(context);
+        var services = new ComposeServices(step, new ComposeSite(step), names);
+        await services.DemandOwnAsync(DeployContext.ApplicationOf(app).Environment).ConfigureAwait(false);
     }
 }

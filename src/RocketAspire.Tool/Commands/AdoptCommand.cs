@@ -1,10 +1,9 @@
 using System.CommandLine;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Tool.Connections;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Commands;
 

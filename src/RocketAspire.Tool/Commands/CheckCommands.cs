@@ -1,13 +1,13 @@
 using System.CommandLine;
 using RocketAspire.Clusters.Doctor;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Mcp;
 using RocketAspire.Tool.Output;

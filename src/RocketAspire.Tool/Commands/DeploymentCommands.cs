@@ -1,12 +1,16 @@
 using System.CommandLine;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
-using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing.Records;
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Targets;
+using RocketAspire.Production.Verifying;
 using RocketAspire.Tool.Connections;
-using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Declarations;
 using RocketAspire.Tool.Mcp;
+using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
@@ -38,18 +42,26 @@ internal static class DeploymentCommands
     public static async Task<int> VerifyAsync(
         Deployment deployment, RocketMQClientOptions options, ToolHost host, bool asJson, CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
-        List<DoctorFinding> findings =
-        [
-            .. new NodeChecks(cluster).Findings,
-            .. await ReplicationAsync(cluster, TextWriter.Synchronized(host.Errors), token),
-            .. await new RecordChecks(cluster, deployment.Record, token).RunAsync(),
-            .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync() : [],
-        ];
+        await using var session = new ClusterSession(options) { Name = deployment.Folder.Path };
+        var verification = new Verification(deployment, options, CompareAsync);
+        var findings = await verification.RunAsync(TextWriter.Synchronized(host.Errors).WriteLine, token);
         if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
         else
             foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());
         return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
+
+        async Task<List<string>> CompareAsync(OperationContext cluster, string path, DeclarationSet file)
+        {
+            var values = new InputValues(new Dictionary<string, IReadOnlyList<string>> { ["file"] = [path] });
+            var call = new OperationCall(session, values, null, token)
+            {
+                Connection = cluster.Connection,
+                Admin = cluster.Admin,
+                Reader = cluster.Reader,
+            };
+            var drift = await DeclarationOperations.CompareAsync(call, file);
+            return [.. drift.Names, .. drift.Obstacles.Select(static one => one.Message)];
+        }
     }
 
     /// <summary>Asks the user whether to go on.</summary>
@@ -119,14 +131,6 @@ internal static class DeploymentCommands
         }
     }
 
-    private static async Task<IEnumerable<DoctorFinding>> ReplicationAsync(
-        RunningCluster cluster, TextWriter progress, CancellationToken token)
-    {
-        var reports = await Task.WhenAll(cluster.ReplicaGroups
-            .Select(group => ReplicationReport.OfAsync(group, cluster.Session.Connection, progress.WriteLine, token)));
-        return reports.SelectMany(static report => report.StrictFindings);
-    }
-
     public static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
 
     public static Option<string?> With() => new("--with")
@@ -138,7 +142,7 @@ internal static class DeploymentCommands
     private static IEnumerable<string> NodesOf(ClusterRecord record, string[] named, bool all)
     {
         List<string> known =
-            [.. record.Active.Select(static node => node.Name), .. record.Proxies.Take(1).Select(static _ => RollingRestart.Proxy)];
+            [.. record.Active.Select(static node => node.Name), .. record.Proxies.Take(1).Select(static _ => Deployment.ProxyName)];
         return named.Except(known).FirstOrDefault() is { } unknown
             ? throw ToolException.NotFound($"there is no node {unknown}; there are {string.Join(", ", known)}")
             : all ? known : named.Distinct();

@@ -3,8 +3,9 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.Tool.Connections;
-using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Output;
 
@@ -100,7 +101,7 @@ internal sealed class DrillCommand
             if (!line.GetValue(_yes)) await ConfirmAsync(leader, token);
             await deployment.PrepareAsync(token);
             var nodes = new DeployedDrillNodes(deployment, cluster, group, settings, Say);
-            return await ReportAsync(line, new(cluster.Session.Connection, nodes, settings.Limit, Say), token);
+            return await ReportAsync(line, new(cluster.Connection, nodes, settings.Limit, Say), token);
         }
     }
 

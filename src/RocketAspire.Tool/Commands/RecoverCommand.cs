@@ -1,8 +1,9 @@
 using System.CommandLine;
 using RocketAspire.Client;
+using RocketAspire.Production.Recovery;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
 using RocketAspire.Tool.Connections;
-using RocketAspire.Tool.Deployments;
-using RocketAspire.Tool.Recovery;
 
 namespace RocketAspire.Tool.Commands;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using RocketAspire.Tool.Deployments;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Targets;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;

@@ -1,6 +1,6 @@
 using RocketAspire.Client.Admin;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;

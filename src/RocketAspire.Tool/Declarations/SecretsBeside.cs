@@ -1,5 +1,5 @@
 using RocketAspire.Clusters.Access;
-using RocketAspire.Clusters.Publishing;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Tool.Declarations;

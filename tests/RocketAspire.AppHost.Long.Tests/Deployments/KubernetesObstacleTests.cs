@@ -1,6 +1,6 @@
-using RocketAspire.Clusters.Programs;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Tests.Publishing;
+using RocketAspire.Production.Programs;
 using static RocketAspire.Hosting.Tests.Publishing.FakeKubernetes;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 

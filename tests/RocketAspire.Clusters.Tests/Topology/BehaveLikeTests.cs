@@ -1,8 +1,8 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Topology;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Topology;

@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Topology;

@@ -2,9 +2,9 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 using static RocketAspire.Containers.Long.Tests.Publishing.PublishedShop;
 

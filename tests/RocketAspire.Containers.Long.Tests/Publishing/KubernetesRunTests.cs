@@ -1,7 +1,7 @@
 using k8s;
 using k8s.Models;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 using static RocketAspire.Containers.Long.Tests.Publishing.PublishedShop;
 

@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Publishing;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;

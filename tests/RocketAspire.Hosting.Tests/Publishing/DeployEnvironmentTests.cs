@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
 

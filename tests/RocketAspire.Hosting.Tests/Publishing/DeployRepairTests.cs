@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Programs;
 using RocketAspire.TestSupport;
 
 #pragma warning disable ASPIREPIPELINES001

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Configuration;
-using RocketAspire.Clusters.Publishing;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Publishing;

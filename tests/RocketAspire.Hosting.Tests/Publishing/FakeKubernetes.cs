@@ -3,8 +3,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Targets.Kubernetes;
 using YamlDotNet.Serialization;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 

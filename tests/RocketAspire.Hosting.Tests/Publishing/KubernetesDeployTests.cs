@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Clusters.Publishing;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;

@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Hosting.Deploying;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Targets.Kubernetes;
 using static RocketAspire.Hosting.Tests.Publishing.FakeKubernetes;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Publishing;

@@ -1,6 +1,6 @@
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Clusters.Programs;
+using RocketAspire.Production.Programs;
 using RocketAspire.TestSupport;
 
 #pragma warning disable ASPIREPIPELINES001

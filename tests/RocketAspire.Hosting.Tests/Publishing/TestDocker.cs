@@ -1,7 +1,7 @@
 using System.Text.Json;
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;

@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 

@@ -1,5 +1,5 @@
 using k8s.Models;
-using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Publishing.Tests.Kubernetes;
 using RocketAspire.TestSupport;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Long.Tests.Containers;

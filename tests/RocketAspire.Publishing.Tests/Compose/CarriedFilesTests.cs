@@ -1,5 +1,5 @@
 using System.Text;
-using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Compose;

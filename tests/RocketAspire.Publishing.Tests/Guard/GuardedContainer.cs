@@ -1,4 +1,4 @@
-using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Guard;

@@ -1,9 +1,9 @@
 using System.Globalization;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 

@@ -1,9 +1,9 @@
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 

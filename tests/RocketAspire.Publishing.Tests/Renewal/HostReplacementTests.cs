@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;

@@ -1,8 +1,8 @@
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 

@@ -1,6 +1,6 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
 using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 

@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 

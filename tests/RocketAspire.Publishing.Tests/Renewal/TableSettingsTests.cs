@@ -1,6 +1,6 @@
-using RocketAspire.Clusters.Publishing.Adoption;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Adoption;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 

@@ -1,4 +1,4 @@
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

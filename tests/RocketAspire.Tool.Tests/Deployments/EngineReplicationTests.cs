@@ -1,12 +1,12 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

@@ -1,10 +1,11 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -65,7 +66,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         var group = cluster.ReplicasOf("broker-a")!;
         var empty = new Dictionary<string, string> { ["commitLogMinOffset"] = "-1", ["commitLogMaxOffset"] = "0" };
 
-        var faults = await new FullCopyCheck(cluster.Session.Connection, Token)
+        var faults = await new FullCopyCheck(cluster.Connection, Token)
             .RunAsync(group with { Copies = [group.Copies[0] with { Runtime = empty }] });
 
         Assert.Equal(["broker-a-n1"], Assert.Single(faults).Suspects);
@@ -257,6 +258,6 @@ public sealed class FullCopyTests : IAsyncLifetime
     private async Task<ReplicationReport> ReportAsync()
     {
         await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
-        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Session.Connection, static _ => { }, Token);
+        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Connection, static _ => { }, Token);
     }
 }

@@ -1,9 +1,10 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations.Replicas;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -170,7 +171,7 @@ public sealed class HandoverTests : IAsyncLifetime
         _controllers.Connections.Add(new(connected + ":40000", 100, 0, true, 0, 100));
         await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
 
-        var faults = await new LogCheck(cluster.Session.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
+        var faults = await new LogCheck(cluster.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
 
         Assert.Equal(["broker-a-n2"], Assert.Single(faults).Suspects);
     }

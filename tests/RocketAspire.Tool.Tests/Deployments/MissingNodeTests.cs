@@ -1,4 +1,4 @@
-using RocketAspire.Clusters.Publishing;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;

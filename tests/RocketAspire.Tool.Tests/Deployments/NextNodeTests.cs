@@ -1,4 +1,4 @@
-using RocketAspire.Tool.Deployments;
+using RocketAspire.Production.Restarting;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

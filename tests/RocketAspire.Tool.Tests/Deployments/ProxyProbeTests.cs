@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using RocketAspire.Production.Targets;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

@@ -1,5 +1,5 @@
+using RocketAspire.Production.Targets;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

@@ -1,12 +1,13 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -46,7 +47,7 @@ public sealed class ReplicationTests : IAsyncLifetime
     public async Task Entries_that_no_application_needs_keep_no_check_waiting()
     {
         Master.Offsets[Billing] = Slave.Offsets[Billing] = 42;
-        Master.Topics[UseChecks.Topic] = Master.Topics["RocketAspireProbe"] = Master.Topics["broker-a"] = 1;
+        Master.Topics[TestMessage.Topic] = Master.Topics["RocketAspireProbe"] = Master.Topics["broker-a"] = 1;
         Master.Groups["TOOLS_CONSUMER"] = 16;
         Master.Offsets[("Orders", "TOOLS_CONSUMER")] = Master.Offsets[("Orders", "Deleted")] = Master.Offsets[("Deleted", "Audit")] = 1;
 
@@ -219,7 +220,7 @@ public sealed class ReplicationTests : IAsyncLifetime
         using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), _nodes) { Restarted = static _ => { } };
         var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
         await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
-        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Session.Connection, line =>
+        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Connection, line =>
         {
             _progress.Add(line);
             _time.Skip(CopyInterval.Longest);

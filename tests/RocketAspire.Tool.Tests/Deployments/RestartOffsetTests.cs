@@ -1,7 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

@@ -1,9 +1,12 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
+using RocketAspire.Production.Verifying;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -168,7 +171,7 @@ public sealed class RestartTests : IDisposable
     public async Task A_synchronous_master_has_not_caught_up_before_it_acknowledges_although_the_logs_are_equal()
     {
         await using var nodes = await StartAsync("2m-2s-sync");
-        foreach (var tables in nodes.Tables.Values) tables.Topics[UseChecks.Topic] = 1;
+        foreach (var tables in nodes.Tables.Values) tables.Topics[TestMessage.Topic] = 1;
         nodes.Revisions["broker-a"] = nodes.Revisions["broker-b"] = "old";
         nodes.SendAnswer = ResponseCode.SlaveNotAvailable;
         using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = static _ => { } };
@@ -187,7 +190,7 @@ public sealed class RestartTests : IDisposable
     public async Task A_started_broker_of_RocketMQ_4_is_not_in_sync_before_its_group_copies_a_message(string topology, string node)
     {
         await using var nodes = await StartAsync(topology);
-        foreach (var tables in nodes.Tables.Values) tables.Topics[UseChecks.Topic] = 1;
+        foreach (var tables in nodes.Tables.Values) tables.Topics[TestMessage.Topic] = 1;
         var address = nodes.Addresses[node];
         using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes)
         {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;

@@ -1,6 +1,6 @@
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Targets;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;

@@ -1,7 +1,7 @@
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Stores;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments.Stores;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 

@@ -1,7 +1,8 @@
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Recovery;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
 using RocketAspire.TestSupport;
-using RocketAspire.Tool.Deployments;
-using RocketAspire.Tool.Recovery;
 using RocketAspire.Tool.Tests.Deployments;
 
 namespace RocketAspire.Tool.Tests.Recovery;

@@ -1,4 +1,4 @@
-using RocketAspire.Tool.Deployments.Stores;
+using RocketAspire.Production.Stores;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 

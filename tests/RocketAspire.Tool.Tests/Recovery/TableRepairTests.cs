@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using RocketAspire.Client;
+using RocketAspire.Production.Recovery.Masters;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
-using RocketAspire.Tool.Recovery.Masters;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 

@@ -1,10 +1,10 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Containers;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 

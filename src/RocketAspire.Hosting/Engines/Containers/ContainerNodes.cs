@@ -2,14 +2,14 @@ using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Configuration;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Containers;

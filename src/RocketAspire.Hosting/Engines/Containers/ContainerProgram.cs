@@ -1,6 +1,6 @@
 using System.Net;
-using RocketAspire.Clusters.Programs;
 using RocketAspire.Platform;
+using RocketAspire.Production.Programs;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 

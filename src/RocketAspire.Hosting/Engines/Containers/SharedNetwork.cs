@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using RocketAspire.Clusters.Programs;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Production.Programs;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 

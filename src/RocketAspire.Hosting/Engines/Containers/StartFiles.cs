@@ -1,10 +1,10 @@
-using RocketAspire.Clusters.Programs;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Containers;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 

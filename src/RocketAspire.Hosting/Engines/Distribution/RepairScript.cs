@@ -1,4 +1,4 @@
-using RocketAspire.Clusters.Publishing;
+using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
 

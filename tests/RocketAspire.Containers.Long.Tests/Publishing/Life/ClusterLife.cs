@@ -1,7 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Containers.Long.Tests.Publishing.Life;
 

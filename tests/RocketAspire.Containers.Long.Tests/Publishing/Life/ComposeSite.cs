@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Containers.Long.Tests.Publishing.Life;
 

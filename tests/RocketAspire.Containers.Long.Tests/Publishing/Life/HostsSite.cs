@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Long.Tests.Publishing.Life;

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Containers.Long.Tests.Publishing.Life;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 

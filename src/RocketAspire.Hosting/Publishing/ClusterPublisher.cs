@@ -1,0 +1,92 @@
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>Turns the plan and the choices of an AppHost's cluster into a publish.</summary>
+internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource> cluster, ClusterBuilder builder)
+{
+    private readonly IDistributedApplicationBuilder _app = cluster.ApplicationBuilder;
+    private IReadOnlyCollection<string>? _generatedSecrets;
+
+    /// <summary>What <c>--publish</c> asks for; null without that switch.</summary>
+    public PublishRequest? Switch { get; set; }
+
+    public PublishChoices Choices { get; } = new();
+
+    public string Name => cluster.Resource.Name;
+
+    private IEnumerable<RocketMQClusterResource> Clusters => _app.Resources.OfType<RocketMQClusterResource>();
+
+    /// <summary>Its place among the AppHost's clusters, from 0.</summary>
+    private int Number => Clusters.TakeWhile(one => one != cluster.Resource).Count();
+
+    public static ClusterPublisher Of(IResourceBuilder<RocketMQClusterResource> cluster) => ClusterBuilder.Of(cluster).Publisher;
+
+    /// <summary>The output folder as the user gave it; null when the cluster is to run.</summary>
+    /// <exception cref="RocketMQSettingException">The settings are wrong, or the cluster isn't to be published.</exception>
+    public string? OutputPath()
+    {
+        if (builder.Runs || _app.ExecutionContext.IsPublishMode) return null;
+        builder.DemandSoundSettings();
+        if (PublishStep.Publishes(cluster.Resource)) return Switch!.OutputPath;
+        throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
+    }
+
+    /// <summary>What <c>--publish</c> writes into the folder.</summary>
+    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
+    public PublishedCluster ToPublish(FormerFolder folder)
+    {
+        var request = Switch!.With(Choices.Over(builder.Settings)).Beside(builder.HasOwnPorts ? 0 : Number);
+        return Publish(request.Into(folder));
+    }
+
+    /// <summary>What is to be published with the application.</summary>
+    /// <param name="environment">Where the application is to run; null when no cluster can run there.</param>
+    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
+    public PublishRequest BesideApplication(PublishTarget? environment)
+    {
+        builder.DemandSoundSettings();
+        var usual = environment ?? PublishTarget.Compose;
+        return PublishRequest.BesideApplication(Choices.Over(builder.Settings), usual, Name, Number * PortBlock.Step);
+    }
+
+    /// <summary>Makes the secrets of the folder the values of their parameters. Only the first call has an effect.</summary>
+    public IReadOnlyCollection<string> KeepSecrets(FormerFolder folder, DeploymentCache? cache = null) =>
+        _generatedSecrets ??= KeptSecrets.Apply(cluster.Resource, _app.Configuration, folder.EditedSecrets, cache);
+
+    /// <param name="request">With its folder.</param>
+    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
+    public PublishedCluster Publish(PublishRequest request)
+    {
+        ThrowIfVolumesAreShared(request.Target);
+        request = Choices.Describe(request, builder.Settings) with
+        {
+            GeneratedSecrets = KeepSecrets(request.Former),
+            SecretParameters = KeptSecrets.ParametersOf(cluster.Resource),
+        };
+        return PublishedCluster.Make(request, builder.Completed());
+    }
+
+    private void ThrowIfVolumesAreShared(PublishTarget target)
+    {
+        if (target == PublishTarget.Hosts) return;
+        var (option, key) = target == PublishTarget.Compose
+            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
+            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
+        if (builder.Settings.Get(option) is not { } project) return;
+        var users = Clusters.Count(one => ProjectOf(one) == project);
+        if (users <= 1) return;
+        throw new RocketMQSettingException(
+            $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
+
+        string? ProjectOf(RocketMQClusterResource one)
+        {
+            var usual = target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null;
+            return ClusterBuilder.Of(one).Settings.Get(option) ?? usual;
+        }
+    }
+}

@@ -1,0 +1,170 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Production.Failures;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Stores;
+using RocketAspire.Production.Targets;
+
+namespace RocketAspire.Production.Recovery;
+
+/// <summary>
+/// Carries out a <see cref="RecoveryPlan"/>. It stores nothing but a marker in each partial copy, so a second run plans anew and finds what
+/// is left.
+/// </summary>
+/// <remarks>
+/// A second run deletes only what a recovery has copied. It doesn't resume a copy, because files that weren't flushed may have holes after
+/// a power failure.
+/// </remarks>
+internal sealed class ClusterRecovery
+{
+    /// <summary>Apache's clients send a heartbeat this often, and a master knows them only from then on.</summary>
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
+
+    private readonly ClusterWatch _watch;
+    private readonly RestartSettings _settings;
+    private readonly RoutePolls _polls;
+    private readonly ClientRoutes _routes;
+    private readonly BrokerStop _stop;
+    private readonly Survivors _survivors;
+
+    /// <param name="say">Receives the progress.</param>
+    public ClusterRecovery(
+        Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, CancellationToken token)
+    {
+        var wait = new LimitedWait(settings.Limit, options.Time, say);
+        _watch = new(deployment, options, wait, say, token);
+        _settings = settings;
+        Outcome = new(deployment.Record);
+        _polls = new(settings.RoutePoll, options.Time);
+        _routes = new(_polls, settings.ClosesTopics, wait, options.Time, say);
+        _stop = new(deployment, _polls, wait, say);
+        _survivors = new(_watch, _stop);
+    }
+
+    public RecoveryOutcome Outcome { get; }
+
+    /// <exception cref="ToolException">A step has failed.</exception>
+    public async Task RunAsync(RecoveryPlan plan)
+    {
+        try
+        {
+            await BringBackAsync(plan);
+        }
+        finally
+        {
+            await new RestartCleanup(_watch.Deployment, _watch.Options, _routes, _stop, _watch.Wait, _watch.Say)
+                .RunAsync(restarting: null, _watch.Token.IsCancellationRequested);
+        }
+
+        await RenewOthersAsync(plan);
+    }
+
+    private async Task BringBackAsync(RecoveryPlan plan)
+    {
+        Outcome.NoteNewAddresses(plan.Targets);
+        await new NameServerRecovery(_watch).RunAsync([.. plan.Targets.Where(static node => node.IsNameServer)]);
+        await _survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target));
+
+        foreach (var node in plan.Starts)
+        {
+            await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release");
+            await _watch.StartAsync(node);
+        }
+
+        // Masters come first: they end the outage, and are then the sources of their slaves.
+        var ofMasters = plan.Rebuilds.ToLookup(static one => one.Target.Broker!.IsMaster);
+        foreach (var rebuild in ofMasters[true])
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
+        await MoveConsumersBackAsync();
+        foreach (var rebuild in ofMasters[false])
+        {
+            await PrepareClientsAsync(rebuild.Target);
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
+        }
+
+        // An interrupted run may have started a node without these steps.
+        foreach (var broker in plan.Targets.Where(static node => !node.IsNameServer)) await CompleteAsync(broker);
+    }
+
+    private async Task MoveConsumersBackAsync()
+    {
+        if (Outcome.Unmoved.Count == 0) return;
+        var pause = _polls.Wait + Heartbeat;
+        _watch.Say($"waiting {pause.TotalSeconds:0} s, until the consumers that are beyond a queue's end have found their master");
+        await Task.Delay(pause, _watch.Options.Time, _watch.Token);
+        foreach (var (master, ahead) in Outcome.Unmoved.ToList())
+        {
+            await _watch.UntilAsync(master.Name, async cluster =>
+            {
+                await ahead.MoveBackAsync(cluster.Admin, cluster[master].Address, _watch.Say, _watch.Token);
+                return null;
+            });
+            Outcome.Unmoved.Remove(master);
+        }
+    }
+
+    /// <summary>The stop of a replica that still runs can pause its group, as in a rolling restart.</summary>
+    private async Task PrepareClientsAsync(RecordedNode node)
+    {
+        var remaining = TimeSpan.Zero;
+        await _watch.UntilAsync(node.Name, async cluster =>
+        {
+            if (cluster[node].Failure is not null) return null;
+            var routes = await _routes.PrepareAsync(cluster, cluster[node], _watch.Token);
+            remaining = routes.Remaining;
+            return routes.WhyNot;
+        });
+        if (remaining > TimeSpan.Zero) await _routes.AwaitPollsAsync(node.Name, remaining, _watch.Token);
+        _routes.NoteRestart(node);
+    }
+
+    private async Task CompleteAsync(RecordedNode node)
+    {
+        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, _watch.Token);
+        if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node);
+        await _watch.AwaitSyncAsync(node);
+        var hasRestarted = await new QueueRepair(_watch, node).RunAsync();
+        if (hasRestarted) await _watch.AwaitSyncAsync(node);
+        if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync();
+        await using var cluster = await _watch.LookAsync();
+        await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say);
+        _watch.Say($"{node.Name} runs, and has caught up");
+    }
+
+    /// <summary>A rolling restart would also start each other silent node, which may have lost its disk too.</summary>
+    private async Task RenewOthersAsync(RecoveryPlan plan)
+    {
+        var deployment = _watch.Deployment;
+        await using var cluster = await _watch.LookAsync();
+        var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node).ToList();
+        if (silent.Count == 0)
+        {
+            var restart = new RollingRestart(deployment, _watch.Options, _settings, _watch.Say) { Before = [.. plan.Before] };
+            await restart.RunAsync(_watch.Token);
+            await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync);
+            if (restart.Unrepaired.Count > 0) throw new ToolException(ToolExit.Failed, string.Join("; ", restart.Unrepaired));
+            return;
+        }
+
+        foreach (var proxy in deployment.Record.Proxies.Where(proxy => plan.Targets.Any(node => node.Host == proxy.Split(':')[0])))
+            await deployment.RenewProxyAsync(proxy, always: false, _watch.Token);
+        Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
+        if (cluster.Groups.Any(RetryRepair.Concerns))
+            Outcome.Note("run rocketmq restart if they have their stores, and otherwise recover; both repeat the dropped retries of pops");
+    }
+
+    /// <summary>A slave has the log of its rebuilt master before it has connected to it.</summary>
+    private async Task<string?> WhyNotReplicatingAsync(RunningCluster cluster)
+    {
+        foreach (var group in cluster.Groups)
+        {
+            if (cluster.LeaderOf(group) is not { } leader) return $"{group.Key} has no master";
+            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token);
+            if (why is not null) return why;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,23 @@
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Running;
+
+namespace RocketAspire.Production.Recovery;
+
+/// <summary>A broker that gets a new store from a survivor of its group.</summary>
+/// <param name="MayDiffer">Whether the user lets the command set aside a store with messages that the source lacks.</param>
+internal sealed record Rebuild(RecordedNode Target, RecordedNode Source, bool MayDiffer);
+
+/// <summary>What a recovery will do.</summary>
+/// <param name="Targets">The nodes that the user has named, also those that need nothing.</param>
+/// <param name="Lines">The steps, for the user.</param>
+internal sealed record RecoveryPlan(IReadOnlyList<RecordedNode> Targets, IReadOnlyList<Rebuild> Rebuilds, IReadOnlyList<string> Lines)
+{
+    /// <summary>The brokers that don't answer, and keep their stores.</summary>
+    public IReadOnlyList<RecordedNode> Starts { get; init; } = [];
+
+    /// <summary>What the nodes have answered before the first change.</summary>
+    public IReadOnlyList<RunningNode> Before { get; init; } = [];
+
+    /// <summary>What no survivor has.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

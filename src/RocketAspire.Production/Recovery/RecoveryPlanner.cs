@@ -1,0 +1,153 @@
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Operations;
+using RocketAspire.Production.Failures;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Recovery.Masters;
+using RocketAspire.Production.Restarting;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Stores;
+using RocketAspire.Production.Targets;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Production.Recovery;
+
+/// <summary>Makes each check of a recovery before its first change.</summary>
+/// <param name="say">Receives the progress.</param>
+internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster cluster, Action<string> say, CancellationToken token)
+{
+    private static readonly string[] LayoutOfReplica = [BrokerConf.MappedFileSizeCommitLog.Name];
+
+    /// <summary>A master also gets the queues, timers and tables of its slave.</summary>
+    private static readonly string[] LayoutOfMaster =
+    [
+        .. LayoutOfReplica, "mappedFileSizeConsumeQueue", "mappedFileSizeTimerLog", "timerPrecisionMs", "maxHashSlotNum", "maxIndexNum",
+        "storeType", "configManagerVersion",
+    ];
+
+    private readonly List<Rebuild> _rebuilds = [];
+    private readonly List<RecordedNode> _starts = [];
+    private readonly List<string> _warnings = [];
+    private readonly List<string> _lines = [];
+    private readonly DiskSpace _space = new();
+
+    /// <exception cref="ToolException">The recovery could lose messages, or could not finish.</exception>
+    public async Task<RecoveryPlan> PlanAsync(RecoveryTargets targets)
+    {
+        RollingRestart.CheckNodes(cluster);
+        await FormerHosts.DemandGoneAsync(cluster, deployment.Record, token);
+        NameServerRecovery.CheckControllers(cluster, targets);
+        var outdated = cluster.Nodes.Where(static one => one is { Failure: null, IsOutdated: true }).Select(static one => one.Node)
+            .ToList();
+        await deployment.PrepareAsync(targets.Nodes.Union(outdated), token);
+
+        foreach (var node in cluster.Nodes.Where(one => one.Node.IsNameServer && targets.Has(one.Name)))
+            _lines.Add(node.Failure is null ? $"{node.Name} runs already" : $"start {node.Name}");
+        foreach (var group in cluster.Groups.Where(group => group.Any(one => targets.Has(one.Name))))
+            await PlanGroupAsync(group, targets);
+        if (outdated.Count > 0) _lines.Add($"restart {RecordedNode.Names(outdated)} with the files of this publish, one at a time");
+        var silent = cluster.Nodes.Where(one => one.Failure is not null && !targets.Has(one.Name)).Select(static one => one.Node).ToList();
+        if (silent.Count > 0) _lines.Add($"leave {RecordedNode.Names(silent)} down, which you haven't named");
+        return new(targets.Nodes, _rebuilds, _lines) { Starts = _starts, Before = cluster.Nodes, Warnings = [.. _warnings.Distinct()] };
+    }
+
+    private static void CheckLayout(RecordedNode target, RecordedNode source)
+    {
+        var keys = target.Broker!.IsMaster ? LayoutOfMaster : LayoutOfReplica;
+        var other = keys.FirstOrDefault(key => BoundSettings.ValueOf(target.Settings, key) != BoundSettings.ValueOf(source.Settings, key));
+        if (other is null) return;
+        throw new ToolException(ToolExit.Failed, $"{target.Name} couldn't read the files of {source.Name}, because they differ in {other}; "
+            + $"give it the same value in {RecordFile.Name} and in the AppHost, publish, and install");
+    }
+
+    private static bool HasTablesInRocksDb(RunningNode node) =>
+        node.Settings.GetValueOrDefault("configManagerVersion") == "v2"
+        || string.Equals(node.Settings.GetValueOrDefault("storeType"), "defaultRocksDB", StringComparison.OrdinalIgnoreCase);
+
+    private async Task PlanGroupAsync(IGrouping<string, RunningNode> group, RecoveryTargets targets)
+    {
+        var choice = new SourceChoice(cluster, group, token);
+        var damaged = await choice.DamagedAsync(targets);
+        var nodes = damaged.ConvertAll(static one => one.Node);
+        foreach (var sound in group.Where(one => targets.Has(one.Name)).Except(nodes))
+        {
+            var accounts = await new AccountCopy(cluster, sound, token).MissingAsync();
+            var gets = accounts.Count == 0 ? "" : $"; it gets the accounts {string.Join(", ", accounts.Keys)}";
+            _lines.Add($"{sound.Name} runs, and keeps its store{gets}");
+        }
+
+        if (damaged.Count == 0) return;
+        var source = await choice.SourceForAsync(nodes);
+        // A node that still runs stops only after the others are back.
+        foreach (var (node, why) in damaged.OrderBy(static one => one.Node.Failure is null))
+            await PlanRebuildAsync(node, why, source, targets.MayDiffer.Contains(node.Name));
+    }
+
+    private async Task PlanRebuildAsync(RunningNode node, string why, RunningNode survivor, bool mayDiffer)
+    {
+        CheckLayout(node.Node, survivor.Node);
+        var logEnd = survivor.Runtime.LogEnd
+            ?? throw new ToolException(ToolExit.Unreachable, $"{survivor.Name} didn't tell where its log ends");
+        var source = NodeStore.Of(deployment, survivor.Node, isRunning: true, token);
+        var target = NodeStore.Of(deployment, node.Node, isRunning: node.Failure is null, token);
+        var ofSource = await source.InspectAsync();
+        var ofTarget = await target.InspectAsync();
+        StoreCopy.FilesUpTo(logEnd, ofSource, source);
+        if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, say);
+        // A replica that its platform has started may have opened its store during the comparison.
+        if (!node.Node.Broker!.IsMaster) ofTarget = await target.InspectAsync();
+        var mayStart = !mayDiffer && node.Failure is not null && ofTarget.IsWhole;
+        if (mayStart && await KeepsStoreAsync(target, ofTarget, source, ofSource))
+        {
+            _starts.Add(node.Node);
+            _lines.Add($"start {node.Name}, which has its store; if that is damaged, --set-aside {node.Name} replaces it");
+            return;
+        }
+
+        _space.Reserve(target, ofTarget, ofSource, logEnd);
+        await WarnOfGapsAsync(node.Node, survivor);
+        _rebuilds.Add(new(node.Node, survivor.Node, mayDiffer));
+        var hasStore = !ofTarget.IsPartialCopy && (ofTarget.Log.Count > 0 || ofTarget.OtherBytes > 0);
+        var first = hasStore ? $"stop {node.Name}, set its store aside, and rebuild it" : $"rebuild {node.Name}";
+        if (!hasStore) why += ofTarget.IsPartialCopy ? ", and its store is a partial copy" : ", and its store is empty";
+        _lines.Add($"{first} from {survivor.Name} ({StoreCopy.Size(StoreCopy.LogBytes(ofSource, logEnd))} of messages): {why}");
+        if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor);
+    }
+
+    /// <summary>A master with all messages has newer tables than its slave, and a replica with an open store is still starting.</summary>
+    private async Task<bool> KeepsStoreAsync(NodeStore target, StoreState ofTarget, NodeStore source, StoreState ofSource)
+    {
+        if (!target.Node.Broker!.IsMaster) return ofTarget.IsOpen;
+        if (ofTarget.Queues.Count == 0 && ofSource.Queues.Count > 0) return false;
+        return await new ByteComparison(source, target, say).FirstOwnByteAsync(ofSource, end: null) is null;
+    }
+
+    private async Task WarnOfGapsAsync(RecordedNode node, RunningNode survivor)
+    {
+        var members = cluster.Groups.First(group => group.Key == node.Group);
+        if (node.Broker!.HasElectedMaster && !RunningNode.MostAnswer(members))
+            _warnings.Add($"most nodes of {node.Group} are lost, so its last messages are missing if {survivor.Name} hadn't copied them");
+        if (!node.Broker.IsMaster || survivor.Runtime.LogStart is not (> 0 and var start)) return;
+
+        var first = await cluster.Admin.Messages.GetAtAsync(survivor.Address, start, token);
+        if (first is null || survivor.Replica.MayHaveDeleted(first.StoreTimestamp, cluster.Connection.Options.Time)) return;
+        _warnings.Add($"the log of {survivor.Name} begins at {DateTimeOffset.FromUnixTimeMilliseconds(first.StoreTimestamp):u}, within "
+            + $"its retention, so older messages of {node.Group} don't come back");
+    }
+
+    private async Task PlanOffsetsAsync(RunningNode slave)
+    {
+        var log = await SurvivingLog.ReadAsync(cluster.Connection, slave.Address, token);
+        var ahead = await ConsumersAhead.FindAsync(cluster.Connection, slave, log, [], token);
+        if (ahead.Ends.Count == 0) return;
+        if (HasTablesInRocksDb(slave))
+        {
+            var ends = ahead.Ends.Select(static one => $"{one.Key.Group} in queue {one.Key.Queue} of {one.Key.Topic} to {one.Value}");
+            throw new ToolException(ToolExit.Failed, $"{slave.Name} has offsets beyond its queues in RocksDB, where this command can't "
+                + "lower them; stop these groups, and set their offsets at that slave with RocketMQAdmin.Groups.SetOffsetAsync: "
+                + string.Join(", ", ends));
+        }
+
+        _lines.Add($"lower {OffsetKey.Describe([.. ahead.Ends.Keys])} to the ends of the queues of {slave.Name}");
+        _lines.AddRange(ahead.Warnings());
+    }
+}

@@ -1,0 +1,165 @@
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Drills;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Production.Failures;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
+
+namespace RocketAspire.Production.Restarting;
+
+/// <summary>
+/// A broker group of a published cluster, for a drill. The users' producers and consumers get the same care as in a rolling restart, but
+/// the leader keeps its role until it stops.
+/// </summary>
+internal sealed class DeployedDrillNodes : IDrillNodes
+{
+    private readonly Deployment _deployment;
+    private readonly RunningCluster _cluster;
+    private readonly Action<string> _say;
+    private readonly LimitedWait _wait;
+    private readonly ClientRoutes _routes;
+    private readonly BrokerStop _stop;
+    private volatile IReadOnlyDictionary<string, string> _addresses;
+    private bool _mayHaveStopped;
+
+    /// <param name="say">Receives the progress.</param>
+    public DeployedDrillNodes(Deployment deployment, RunningCluster cluster, string group, RestartSettings settings, Action<string> say)
+    {
+        (_deployment, _cluster, Group, _say) = (deployment, cluster, group, say);
+        var time = cluster.Connection.Options.Time;
+        var polls = new RoutePolls(settings.RoutePoll, time);
+        _wait = new(settings.Limit, time, say);
+        _routes = new(polls, settings.ClosesTopics, _wait, time, say);
+        _stop = new(deployment, polls, _wait, say) { IsDrill = true };
+        _addresses = cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
+    }
+
+    public string Group { get; }
+
+    public IReadOnlyDictionary<string, string> Addresses => _addresses;
+
+    public string StopVerb => "stopped";
+
+    public async Task PrepareAsync(string node, CancellationToken token)
+    {
+        while (true)
+        {
+            var replicas = await LookAgainAsync(node, token);
+            if (await WhyNoElectionAsync(replicas, token) is { } gap) throw DrillException.Keeps(node, gap);
+            var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token);
+            if (why is not null) throw DrillException.Keeps(node, why);
+            if (remaining == TimeSpan.Zero) return;
+            await _routes.AwaitPollsAsync(node, remaining, token);
+        }
+    }
+
+    public async Task StopAsync(string node, CancellationToken token)
+    {
+        await LookAgainAsync(node, token);
+        var why = await _stop.PrepareAsync(_cluster, Running(node), token);
+        if (why is not null) throw DrillException.Keeps(node, why);
+
+        _mayHaveStopped = true;
+        try
+        {
+            await _deployment.StopAsync(Find(node), token);
+        }
+        catch (Exception) when (token.IsCancellationRequested)
+        {
+            // Ctrl+C has ended the program too. A node that is still ending would count as running, and nothing would start it.
+            await _deployment.StopAsync(Find(node), CancellationToken.None);
+        }
+    }
+
+    /// <summary>Repeats the start until the node answers, because Ctrl+C or the network can end the program that starts it.</summary>
+    public async Task StartAsync(string node, CancellationToken token)
+    {
+        if (!_mayHaveStopped) return;
+        if (await _wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token) is { } why)
+            throw new DrillException($"{node} may be stopped, so run rocketmq restart: {why}");
+    }
+
+    public Task ReconnectAsync() => _cluster.LookAgainAsync(_deployment, CancellationToken.None);
+
+    public async Task<string?> WhyNotRestoredAsync(CancellationToken token)
+    {
+        try
+        {
+            await _wait.UntilAsync(WhyNotAsync, Group, token);
+            await _stop.AwaitConsumersAsync(token);
+            var unrepaired = await new RetryRepair(_cluster, before: [], _say, token).RunAsync();
+            foreach (var problem in unrepaired) _say($"warning: {problem}; run rocketmq restart");
+            return null;
+        }
+        catch (ToolException e)
+        {
+            return e.Message;
+        }
+
+        async Task<string?> WhyNotAsync()
+        {
+            await _cluster.LookAgainAsync(_deployment, token);
+            if (_cluster.ReplicasOf(Group) is null) return "the name servers don't agree on its master";
+            await _stop.CheckStartAsync(_cluster, token);
+            return await _stop.WhyNotKeptAsync(_cluster, token)
+                ?? await _routes.WhyNotReopenedAsync(_cluster, except: null, token);
+        }
+    }
+
+    public Task CleanUpAsync(bool isInterrupted) =>
+        new RestartCleanup(_deployment, _cluster.Connection.Options, _routes, _stop, _wait, _say).RunAsync(null, isInterrupted);
+
+    /// <summary>A node that doesn't answer hasn't told with which address it registers.</summary>
+    private static string AddressOf(RunningNode node) => node.Failure is null ? node.Registered : node.Address;
+
+    private RecordedNode Find(string node) => _deployment.Record.Find(node)!;
+
+    private RunningNode Running(string node) => _cluster.Nodes.First(one => one.Name == node);
+
+    /// <exception cref="DrillException">The node no longer leads, or the rest of the cluster can't do without it.</exception>
+    private async Task<ReplicaGroup> LookAgainAsync(string node, CancellationToken token)
+    {
+        await _cluster.LookAgainAsync(_deployment, token);
+        if (_cluster.ReplicasOf(Group) is not { } replicas || replicas.Leader.Name != node)
+            throw DrillException.Keeps(node, $"the name servers no longer agree that it leads {Group}");
+
+        var others = _cluster.Groups.Select(static one => one.Key).Where(name => name != Group).ToList();
+        if (others.Count > 0 && others.TrueForAll(name => _cluster.ReplicasOf(name) is null))
+            throw DrillException.Keeps(node, $"no other group has a master. Repair {string.Join(" or ", others)} first");
+
+        if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
+        var controller = await new RunningControllers(_deployment, _cluster, token).LeaderAsync();
+        return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
+    }
+
+    /// <summary>Any follower that runs may become the leader, and its tables then replace those of all other nodes.</summary>
+    private async Task<string?> WhyNoElectionAsync(ReplicaGroup replicas, CancellationToken token)
+    {
+        if (!replicas.Leader.Node.HasElectedMaster) return null;
+        var faults = await new LogCheck(_cluster.Connection, token).RunAsync(replicas);
+        if (faults.FirstOrDefault() is { } fault) return fault.Finding.Message;
+        return await TableCopies.AwaitAsync(_cluster, replicas, _wait, token);
+    }
+
+    private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)
+    {
+        await _cluster.LookAgainAsync(_deployment, token);
+        var seen = Running(node);
+        if (seen.Failure is null)
+        {
+            _addresses = new Dictionary<string, string>(_addresses) { [node] = seen.Registered };
+            return null;
+        }
+
+        try
+        {
+            await _deployment.StartAsync(seen.Node, token);
+            return seen.Failure.Message;
+        }
+        catch (ToolException e)
+        {
+            return e.Message;
+        }
+    }
+}

@@ -1,0 +1,356 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Production.Failures;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
+using RocketAspire.Production.Verifying;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Production.Restarting;
+
+/// <summary>
+/// Restarts one node at a time, in the order of <see cref="NextNode"/>, and then the proxies. A node stops only while all others are in
+/// sync. The command stores nothing: each node tells with which publish it runs, and a closed topic has a mark.
+/// </summary>
+internal sealed class RollingRestart
+{
+    /// <summary>A node that starts or registers is out of step for a shorter time.</summary>
+    private static readonly TimeSpan LongestSettling = TimeSpan.FromSeconds(45);
+
+    private readonly Deployment _deployment;
+    private readonly RocketMQClientOptions _options;
+    private readonly Action<string> _say;
+    private readonly LimitedWait _wait;
+    private readonly ClientRoutes _routes;
+    private readonly BrokerStop _stop;
+    private readonly UnwatchedOutages _outages;
+    private readonly List<RecordedNode> _started = [];
+    private readonly List<RecordedNode> _restarted = [];
+    private bool _takesOnlyNamed;
+    private bool _mayDropRetries;
+    private long _began;
+
+    /// <summary>The node that has restarted and has not caught up yet.</summary>
+    private RecordedNode? _catchingUp;
+
+    /// <summary>The node whose stop and start a program is running now.</summary>
+    private RecordedNode? _restarting;
+
+    /// <param name="say">Receives the progress.</param>
+    public RollingRestart(Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say)
+    {
+        (_deployment, _options, _say) = (deployment, options, say);
+        _wait = new(settings.Limit, options.Time, say);
+        var polls = new RoutePolls(settings.RoutePoll, options.Time);
+        _routes = new(polls, settings.ClosesTopics, _wait, options.Time, say);
+        _stop = new(deployment, polls, _wait, say);
+        _outages = new(say);
+    }
+
+    /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
+    public List<string> Named { get; } = [];
+
+    /// <summary>The nodes as they were at the beginning. A caller that has restarted some adds its earlier look.</summary>
+    public List<RunningNode> Before { get; init; } = [];
+
+    /// <summary>What the <see cref="RetryRepair"/> couldn't do. The nodes have restarted all the same.</summary>
+    public List<string> Unrepaired { get; } = [];
+
+    /// <summary>How many nodes did not answer at the beginning.</summary>
+    public int Started => _started.Count;
+
+    /// <returns>The number of restarted name servers and brokers.</returns>
+    /// <exception cref="ToolException">A step has failed; no later node was touched.</exception>
+    public async Task<int> RunAsync(CancellationToken token)
+    {
+        _takesOnlyNamed = Named.Count > 0;
+        try
+        {
+            await BeginAsync(token);
+            await RestartNodesAsync(token);
+            await _stop.AwaitConsumersAsync(token);
+        }
+        catch (Exception e) when (e is OperationCanceledException || FailureText.Of(e) is not null)
+        {
+            await new RestartCleanup(_deployment, _options, _routes, _stop, _wait, _say)
+                .RunAsync(_restarting, token.IsCancellationRequested);
+            // A program that the same Ctrl+C has ended is no failure.
+            token.ThrowIfCancellationRequested();
+            throw;
+        }
+
+        await _stop.FinishAsync(_wait);
+        if (!_takesOnlyNamed || Named.Contains(Deployment.ProxyName)) await RenewProxiesAsync(token);
+        Named.Clear();
+        if (_mayDropRetries) await RepairRetriesAsync(token);
+        return _restarted.Count;
+    }
+
+    /// <summary>What keeps the cluster from sparing a node. Missing offsets don't, because the restart copies them.</summary>
+    private static async Task<List<ReplicationFault>> FaultsAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var logs = await Task.WhenAll(cluster.ReplicaGroups.Select(new LogCheck(cluster.Connection, token).RunAsync));
+        return [.. new NodeChecks(cluster).Faults, .. logs.SelectMany(static faults => faults)];
+    }
+
+    /// <summary>A node that refuses this command, or that would start with another store, ends the run before any node stops.</summary>
+    public static void CheckNodes(RunningCluster cluster)
+    {
+        var failures = cluster.Nodes.Select(static one => one.Failure).OfType<ToolException>();
+        var refusal = failures.FirstOrDefault(static failure => failure.ExitCode != ToolExit.Unreachable);
+        if (refusal is not null) throw refusal;
+
+        var otherStore = cluster.Nodes.Select(RecordChecks.WhyAnotherStore).OfType<string>().FirstOrDefault();
+        if (otherStore is not null)
+            throw new ToolException(ToolExit.Failed, otherStore + "; adopt the running cluster into a new folder with rocketmq adopt -n");
+    }
+
+    /// <summary>Reopens what a killed run has left, checks the deployment, and starts the silent nodes.</summary>
+    private async Task BeginAsync(CancellationToken token)
+    {
+        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        await using (cluster)
+        {
+            await _routes.WhyNotReopenedAsync(cluster, except: null, token);
+            await _deployment.PrepareAsync(token);
+            await _deployment.WarnOfMissingGuardsAsync(_say, token);
+            CheckNodes(cluster);
+            await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
+            await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
+            await _outages.ReadSlavesAsync(cluster, token);
+            Before.AddRange(cluster.Nodes);
+
+            // The nodes of a new group need each other, so all start before any is awaited.
+            foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
+            {
+                _say($"{node.Name} doesn't answer, so it is started unless it runs");
+                await _deployment.StartAsync(node.Node, token);
+                _started.Add(node.Node);
+            }
+        }
+
+        _began = _options.Time.GetTimestamp();
+    }
+
+    private async Task RestartNodesAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            var node = await NextAsync(token);
+            if (node is null) return;
+            await RestartAsync(node, token);
+        }
+    }
+
+    private async Task RestartAsync(RecordedNode node, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        _say($"restarting {node.Name}");
+        _restarting = node;
+        try
+        {
+            await _deployment.RestartAsync(node, token);
+        }
+        catch (ToolException e) when (_routes.ClosedGroup is { } closed && closed == node.Group && HostsDeployment.IsStartedByHand(e))
+        {
+            // An exit would reopen the group, and the user would then stop the node while producers send to it.
+            _restarting = null;
+            _say(e.Message);
+            _say($"{closed} stays closed; stop {node.Name} now, and this command starts it");
+            await _wait.UntilAsync(() => _deployment.WhyNotStartedAsync(node, token), node.Name, token);
+        }
+        catch (ToolException e) when (HostsDeployment.IsStartedByHand(e))
+        {
+            // The node still runs, so the cleanup has nothing to say about it.
+            _restarting = null;
+            throw;
+        }
+
+        _restarting = null;
+        _catchingUp = node;
+        _routes.NoteRestart(node);
+        _restarted.Add(node);
+    }
+
+    private async Task RepairRetriesAsync(CancellationToken token)
+    {
+        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        Unrepaired.AddRange(await new RetryRepair(cluster, Before, _say, token).RunAsync());
+    }
+
+    private async Task RenewProxiesAsync(CancellationToken token)
+    {
+        foreach (var proxy in _deployment.Record.Proxies)
+        {
+            await _deployment.RenewProxyAsync(proxy, _takesOnlyNamed, token);
+            await _wait.UntilAsync(() => _deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token);
+            _say($"the proxy at {proxy} answers, with the files of this publish");
+        }
+    }
+
+    /// <summary>Waits until the cluster and its clients can spare a node. The last look chooses it, because leaders change.</summary>
+    /// <returns>Null when all nodes have restarted.</returns>
+    private async Task<RecordedNode?> NextAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            var look = await AwaitSyncAsync(token);
+            if (look.State == LookState.Ready) return look.Next;
+            await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
+        }
+    }
+
+    /// <returns>The first look whose state is not <see cref="LookState.Blocked"/>.</returns>
+    private async Task<Look> AwaitSyncAsync(CancellationToken token)
+    {
+        const string Subject = "the cluster";
+        var rounds = _wait.Begin(Subject);
+        while (true)
+        {
+            var look = await LookAndPrepareAsync(token);
+            if (look.State != LookState.Blocked) return look;
+            if (rounds.HasExpired) throw _wait.Expired(Subject, look.WhyNot);
+            await rounds.PauseAsync(look.WhyNot, token);
+        }
+    }
+
+    /// <summary>Confirms the last restart, chooses the next node, and prepares its stop. A blocked look is repeated as a whole.</summary>
+    private async Task<Look> LookAndPrepareAsync(CancellationToken token)
+    {
+        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        await using (cluster)
+        {
+            CheckRevisionOfRestarted(cluster);
+            _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
+            foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
+                await _deployment.DemandNotRefusedAsync(silent.Node, token);
+            await _outages.ReportAsync(cluster, token);
+            await _stop.CheckStartAsync(cluster, token);
+
+            var faults = await FaultsAsync(cluster, token);
+            var choice = NextNode.Choose(StateOf(cluster, faults));
+            if (choice.Fault is { } index) return Look.Blocked(Describe(faults[index], cluster));
+
+            var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token);
+            if (notConnected is not null) return Look.Blocked(notConnected);
+
+            var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token);
+            if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
+            NoteCaughtUp();
+
+            var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
+            return await PrepareStopAsync(cluster, next, token);
+        }
+    }
+
+    /// <summary>After an election, a running replica can stay with the former master, and no wait ends that.</summary>
+    private static string Describe(ReplicationFault fault, RunningCluster cluster)
+    {
+        var suspect = cluster.Nodes.FirstOrDefault(one => fault.Suspects is [var only] && one.Name == only);
+        var mayBeStuck = suspect is { Failure: null, Node.Broker.IsControlled: true };
+        return mayBeStuck ? $"{fault.Finding.Message}; if that lasts, {fault.Finding.NextStep}" : fault.Finding.Message;
+    }
+
+    private void CheckRevisionOfRestarted(RunningCluster cluster)
+    {
+        var restarted = cluster.Nodes.FirstOrDefault(one => one.Name == _catchingUp?.Name);
+        if (restarted is { Failure: null, IsOutdated: true })
+            throw new ToolException(ToolExit.Failed, $"{restarted.Name} has restarted, but not with the files of this publish");
+    }
+
+    /// <returns>Null when the broker that has restarted last has its offsets, and its group acknowledges messages.</returns>
+    private async Task<string?> WhyNotCaughtUpAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var notKept = await _stop.WhyNotKeptAsync(cluster, token);
+        if (notKept is not null) return notKept;
+        var group = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
+        return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
+    }
+
+    private void NoteCaughtUp()
+    {
+        if (_catchingUp is null) return;
+        _say($"{_catchingUp.Name} has caught up");
+        Named.Remove(_catchingUp.Name);
+        _catchingUp = null;
+    }
+
+    /// <param name="next">Null when all nodes have restarted, so that only closed topics remain to be reopened.</param>
+    private async Task<Look> PrepareStopAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
+    {
+        var routes = await _routes.PrepareAsync(cluster, next, token);
+        if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
+        if (next is null)
+        {
+            // This check comes last, because a slave may need its restart to connect.
+            var notReconnected = await TestMessage.WhyNotReconnectedAsync(cluster, _started, token);
+            return notReconnected is null ? Look.Ready(null) : Look.Blocked(notReconnected);
+        }
+
+        if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
+
+        var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
+        if (!isRunningBroker) return Look.Ready(next.Node);
+        var notPrepared = await _stop.PrepareAsync(cluster, next, token);
+        return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
+    }
+
+    private bool IsPending(RunningNode node)
+    {
+        if (_takesOnlyNamed) return Named.Contains(node.Name) && node.Name != _catchingUp?.Name;
+        return node is { Failure: null, IsOutdated: true };
+    }
+
+    private RestartState StateOf(RunningCluster cluster, List<ReplicationFault> faults)
+    {
+        var leaders = cluster.ReplicaGroups.Select(static group => group.Leader.Name).ToList();
+        var nodes = cluster.Nodes.Select(one => new RestartNode(one.Name, one.Node.Group)
+        {
+            IsPending = IsPending(one),
+            Leads = leaders.Contains(one.Name),
+            UsesControllers = one.Node.HasController || one.Node.Broker?.IsControlled == true,
+        });
+        var settling = _wait.AtMost(LongestSettling).Limit;
+        return new([.. nodes], [.. faults.Select(static fault => fault.Suspects)])
+        {
+            CurrentGroup = _restarted.LastOrDefault()?.Group,
+            LacksControllers = cluster.NameServers.Any(static one =>
+                one.Node.HasController && one.Settings.GetValueOrDefault(NameServerConf.EnableControllerInNamesrv.Name) != "true"),
+            AreFaultsOld = _restarted.Count == 0 && _options.Time.GetElapsedTime(_began) >= settling,
+        };
+    }
+
+    private enum LookState
+    {
+        /// <summary>No node can stop yet.</summary>
+        Blocked,
+
+        /// <summary>The cluster can spare the next node, but clients may still have former routes.</summary>
+        AwaitingClients,
+
+        /// <summary>The next node may stop, or none is left.</summary>
+        Ready,
+    }
+
+    /// <summary>The result of one look at the cluster.</summary>
+    private sealed record Look(LookState State)
+    {
+        /// <summary>Empty unless the look is blocked.</summary>
+        public string WhyNot { get; private init; } = "";
+
+        /// <summary>Null when the look is blocked, and when all nodes have restarted.</summary>
+        public RecordedNode? Next { get; private init; }
+
+        /// <summary>How long clients still need to learn the routes before <see cref="Next"/> may stop.</summary>
+        public TimeSpan ForClients { get; private init; }
+
+        public static Look Blocked(string why) => new(LookState.Blocked) { WhyNot = why };
+
+        public static Look AwaitingClients(RecordedNode next, TimeSpan remaining) =>
+            new(LookState.AwaitingClients) { Next = next, ForClients = remaining };
+
+        public static Look Ready(RecordedNode? next) => new(LookState.Ready) { Next = next };
+    }
+}

@@ -1,0 +1,45 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Production.Failures;
+
+namespace RocketAspire.Production.Restarting;
+
+/// <summary>The followers that may take an elected leader's role. One that lacks its accounts would refuse their clients.</summary>
+/// <remarks>Where a restart can't choose the successor, the leader keeps running until each follower has them.</remarks>
+internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
+{
+    /// <summary>What another follower lacks; null when an election may choose any.</summary>
+    public string? WhyNotAll { get; private init; }
+
+    /// <summary>The reason for another look; null when each node has answered.</summary>
+    public string? WhyUnknown { get; private init; }
+
+    public static async Task<Successors> OfAsync(ReplicaGroup group, RocketMQConnection connection, CancellationToken token)
+    {
+        if (!group.Leader.Node.HasElectedMaster) return new(group.Copies);
+        var nodes = await NodeAccounts.OfAsync(group, connection, token);
+        // A leader that still runs without accounts answers with an error.
+        if (nodes is not [{ Failure: not RocketMQResponseException } leader, .. var followers]) return new(group.Copies);
+        if (Array.Find(nodes, static node => node is { Failure: not null, RefusesAccount: false }) is { } silent)
+            return new([]) { WhyUnknown = $"{silent.Node.Name} doesn't tell its accounts: {silent.Failure!.Message}" };
+
+        return new([.. followers.Where(one => WhyNot(one, leader) is null).Select(static one => one.Node)])
+        {
+            WhyNotAll = followers.Select(one => WhyNot(one, leader)).OfType<string>().FirstOrDefault(),
+        };
+    }
+
+    /// <summary>Refuses the stop of a leader that can't choose its successor.</summary>
+    /// <exception cref="ToolException">A follower lacks accounts.</exception>
+    public void DemandAll(string leader)
+    {
+        if (WhyNotAll is null) return;
+        throw new ToolException(ToolExit.Failed, $"{leader} keeps running, because {WhyNotAll} and could lead next; {AccountCheck.Advice}");
+    }
+
+    private static string? WhyNot(NodeAccounts follower, NodeAccounts leader)
+    {
+        if (follower.RefusesAccount) return $"{follower.Node.Name} refuses this command's account";
+        return follower.Lacks(leader) is [_, ..] lacking ? AccountCheck.Describe(follower.Node.Name, lacking) : null;
+    }
+}

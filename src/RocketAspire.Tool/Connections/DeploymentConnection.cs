@@ -1,0 +1,57 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
+
+namespace RocketAspire.Tool.Connections;
+
+/// <summary>The account and the TLS mode for a published cluster. Those of its folder apply unless the user gives others.</summary>
+internal static class DeploymentConnection
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    public static async Task<RocketMQClientOptions> OptionsAsync(
+        Deployment deployment, ConnectionChoice choice, ToolHost host, CancellationToken token)
+    {
+        if (choice.Expect.Except(deployment.Record.Active.Select(static node => node.Group)).FirstOrDefault() is { } unknown)
+            throw new ToolException(ToolExit.Unreachable, $"the folder's cluster has no broker group {unknown}; check --expect");
+
+        var hasAccount = (choice.AccessKey ?? choice.SecretKey ?? host.Variable(ConnectionChoice.AccessKeyVariable)) is not null;
+        if (hasAccount) return OptionsOf(deployment, choice, host);
+
+        var secrets = deployment.Folder.Secrets;
+        var (key, secret) = (PublishedSecrets.KeyVariable, PublishedSecrets.SecretVariable);
+        var ofNodes = With(secrets.GetValueOrDefault(key), secrets.GetValueOrDefault(secret));
+        var administrator = secrets.FirstOrDefault(static one => one.Key.EndsWith("_ADMINISTRATOR_SECRET", StringComparison.Ordinal)).Value;
+        if (administrator is null || deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true)) return ofNodes;
+
+        // With ACL 1.0, only restarted brokers know a changed secret, so the command needs the account that has not changed.
+        var ofAdministrator = With(ClusterAccess.Administrator, administrator);
+        return await IsRefusedAsync(deployment, ofAdministrator, token) ? ofNodes : ofAdministrator;
+
+        RocketMQClientOptions With(string? name, string? value) =>
+            OptionsOf(deployment, choice with { AccessKey = name, SecretKey = value }, host);
+    }
+
+    private static async Task<bool> IsRefusedAsync(Deployment deployment, RocketMQClientOptions options, CancellationToken token)
+    {
+        var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        await using (cluster)
+            return cluster.Nodes.Any(static one => one.Failure is { ExitCode: not ToolExit.Unreachable });
+    }
+
+    private static RocketMQClientOptions OptionsOf(Deployment deployment, ConnectionChoice choice, ToolHost host)
+    {
+        var nodes = deployment.Record.Active.ToList();
+        var options = (choice with
+        {
+            NameServers = string.Join(';', nodes.Where(static node => node.IsNameServer).Select(static node => node.Address)),
+            Tls = choice.Tls || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
+            Timeout = choice.Timeout ?? RequestTimeout,
+        }).ToOptions(host);
+        var folder = Path.Combine([deployment.Folder.Path, .. deployment.Record.Hosts.Intersect([nodes[0].Host]), PublishedTls.FolderName]);
+        var (certificate, key) = (Path.Combine(folder, "client.cert.pem"), Path.Combine(folder, "client.key.pem"));
+        return File.Exists(key) ? options with { Tls = options.Tls?.WithCertificate(certificate, key) } : options;
+    }
+}
