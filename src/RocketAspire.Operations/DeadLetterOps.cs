@@ -174,8 +174,7 @@ internal static class DeadLetterOps
         var send = inbox is null
             ? (await MessageOps.SendCopyAsync(call, letter, letter.OriginalTopic, isFirst: true, routes).ConfigureAwait(false)).ApplyAsync
             : await inbox.PlanCopyAsync(letter, isFirst: true, routes).ConfigureAwait(false);
-        if (await send().ConfigureAwait(false) is { IsAcknowledged: false } sent)
-            throw new OperationException(Refusals.MayBeStored, letter.OriginalTopic, $"the broker said {sent.Status}");
+        await send().ConfigureAwait(false);
     }
 
     /// <summary>A copy that fails again becomes a new dead letter, so reading ends where the queue ended before.</summary>

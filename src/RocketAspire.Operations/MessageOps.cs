@@ -37,7 +37,7 @@ internal static class MessageOps
             var master = route.BrokerDatas.First(broker => broker.BrokerName == queue.BrokerName).MasterAddress!;
             try
             {
-                return await sender.SendAsync(master, queue, message, call.Token).ConfigureAwait(false);
+                return Acknowledged(await sender.SendAsync(master, queue, message, call.Token).ConfigureAwait(false));
             }
             catch (RemotingConnectException) when (bound is null && queues.Exists(one => one.BrokerName != queue.BrokerName))
             {
@@ -52,6 +52,11 @@ internal static class MessageOps
             }
         }
     }
+
+    /// <exception cref="OperationException">The master has the message, but its disk or its slave has not confirmed it.</exception>
+    public static SendResult Acknowledged(SendResult sent) => sent.IsAcknowledged
+        ? sent
+        : throw new OperationException(Refusals.NotAcknowledged, sent.Queue.Topic, sent.Queue.BrokerName, $"{sent.Status}");
 
     /// <summary>Sends a copy to the message's original topic, or hands the message to one group again.</summary>
     /// <remarks>The preview lists the groups that would receive it, with the state of the original where that is known.</remarks>

@@ -18,7 +18,7 @@ internal sealed class OperationException(string refusal, params string[] values)
 
     public override string Message => Fill(Refusal);
 
-    public override bool MayBeStored => Refusal is Refusals.MayBeStored or Refusals.NotRevived;
+    public override bool MayBeStored => Refusal is Refusals.MayBeStored or Refusals.NotAcknowledged or Refusals.NotRevived;
 
     /// <summary>Puts the values into a text with the same placeholders, such as a translation.</summary>
     public string Fill(string text) => string.Format(CultureInfo.InvariantCulture, text, values);
@@ -82,5 +82,6 @@ internal static class Refusals
     public const string ResetsOnlyByTime = "{0} moves connected clients only by time; stop the clients of group {1} and try again";
     public const string NotWritable = "no broker accepts messages of topic {0}";
     public const string MayBeStored = "{1}, and may have stored the message of topic {0}";
+    public const string NotAcknowledged = "{1} didn't acknowledge a message of topic {0} ({2}); it may still be delivered, or be lost";
     public const string DamagedBody = "no copy of message {0} was sent: {1}";
 }

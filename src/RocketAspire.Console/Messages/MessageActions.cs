@@ -73,6 +73,7 @@ public sealed class MessageActions(ClusterActions actions, ClusterGateway gatewa
         catch (RocketMQException e) when (e.MayBeStored)
         {
             resent.SetUncertain(key);
+            if (e is OperationException { Refusal: Refusals.NotAcknowledged }) throw;
             return (ResendOutcome.Uncertain, null);
         }
         catch

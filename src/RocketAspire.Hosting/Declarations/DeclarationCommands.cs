@@ -59,7 +59,6 @@ internal sealed class DeclarationCommands(Func<CancellationToken, OperationConte
             ShardingKey = IsOrdered(topic) ? key : null,
         };
         var sent = await MessageOps.SendAsync(call, message).ApplyAsync().ConfigureAwait(false);
-        if (!sent.IsAcknowledged) throw new InvalidOperationException($"the broker stored the message, but answered {sent.Status}");
         await display.ShowAsync(call, topic).ConfigureAwait(false);
         return new($"{topic.TopicName} has stored message {sent.MessageId}.", KeyValuePair.Create("id", (JsonNode?)sent.MessageId));
     }

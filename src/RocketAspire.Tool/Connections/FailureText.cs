@@ -72,6 +72,7 @@ internal static partial class FailureText
             Refusals.HasClients => (ToolExit.Failed, "stop them, or use rocketmq offset reset"),
             Refusals.NotWritable => (ToolExit.Failed, "see rocketmq topic route {0}"),
             Refusals.MayBeStored => (ToolExit.Unreachable, "look for it with rocketmq message find {0} before you send it again"),
+            Refusals.NotAcknowledged => (ToolExit.Failed, "see rocketmq doctor before you send it again"),
             _ => (ToolExit.Failed, null),
         };
         advice = refused.Nearest is { } near ? $"did you mean {near}?" : advice is null ? null : refused.Fill(advice);

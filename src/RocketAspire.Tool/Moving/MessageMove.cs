@@ -45,7 +45,6 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         }
 
         if (writer.Uncertain > 0) call.Note($"{writer.Uncertain} messages were sent again after a lost answer, and may be stored twice");
-        if (writer.Unsafe > 0) call.Note($"{writer.Unsafe} messages are stored, but a disk or a slave has not confirmed them");
         return new AnswerFacts(headline(_stored)).With("messages", _stored).With("leftOut", _leftOut)
             .With("seconds", Math.Round(pace.Elapsed.TotalSeconds, 1));
     }

@@ -37,7 +37,6 @@ internal sealed class TopicWriter
     private long _mostBytes;
     private long _stored;
     private long _uncertain;
-    private long _unsafe;
 
     private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues)
     {
@@ -45,14 +44,11 @@ internal sealed class TopicWriter
         _brokers = [.. queues.GroupBy(static one => one.BrokerName).Select(static same => same.ToArray())];
     }
 
-    /// <summary>The number of messages that brokers have answered for, also in a round that has failed.</summary>
+    /// <summary>The number of messages that brokers have acknowledged, also in a round that has failed.</summary>
     public long Stored => Interlocked.Read(ref _stored);
 
-    /// <summary>The number of messages whose answer was lost, and which therefore may be stored twice.</summary>
+    /// <summary>The number of messages whose answer was lost or was no acknowledgement, and which therefore may be stored twice.</summary>
     public long Uncertain => Interlocked.Read(ref _uncertain);
-
-    /// <summary>The number of messages that a master has stored without the confirmation of its disk or slave.</summary>
-    public long Unsafe => Interlocked.Read(ref _unsafe);
 
     /// <summary>The number of queues decides which one a key gets.</summary>
     public int QueueCount => _queues.Count;
@@ -102,7 +98,7 @@ internal sealed class TopicWriter
         return call.Connection.Options.MaxMessageBytes;
     }
 
-    /// <summary>Returns when brokers have stored or refused all these messages.</summary>
+    /// <summary>Returns when brokers have acknowledged or refused all these messages.</summary>
     /// <param name="refused">Receives each message that a broker refuses, with the reason, on any thread.</param>
     /// <param name="stop">Ends only the wait for an absent broker, so that each request on its way gets its answer.</param>
     public Task WriteAsync(IReadOnlyList<MovedMessage> messages, Action<MovedMessage, string> refused, CancellationToken stop) =>
@@ -204,8 +200,10 @@ internal sealed class TopicWriter
             return SendAnswer.Of(answer, queue).ToResult(master, request.Code, message.Id)
                 ?? throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
         }, stop);
+        // No repetition, because the master would store one more copy each time.
+        if (!sent.IsAcknowledged) Interlocked.Add(ref _uncertain, count);
+        MessageOps.Acknowledged(sent);
         Interlocked.Add(ref _stored, count);
-        if (!sent.IsAcknowledged) Interlocked.Add(ref _unsafe, count);
     }
 
     private async Task<RemotingCommand> AskAsync(string master, RemotingCommand request, int count)

@@ -46,8 +46,7 @@ internal static class SendOperation
     };
 
     public static AnswerFacts Sent(string headline, SendResult sent) =>
-        new AnswerFacts(sent.IsAcknowledged ? headline : $"stored in topic {sent.Queue.Topic}, but not safely: {sent.Status}")
-            .With("id", sent.MessageId).With("broker", sent.Queue.BrokerName).With("queue", sent.Queue.QueueId)
+        new AnswerFacts(headline).With("id", sent.MessageId).With("broker", sent.Queue.BrokerName).With("queue", sent.Queue.QueueId)
             .With("offset", sent.QueueOffset);
 
     private static async Task<Proposal> SendAsync(OperationCall call)
