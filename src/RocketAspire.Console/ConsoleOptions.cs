@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Client;
@@ -40,6 +39,9 @@ public sealed record ConsoleOptions
     /// <summary>The address at which the console listens.</summary>
     public string Url { get; init; } = DefaultUrl;
 
+    /// <summary>An address of the console that other machines can reach; null when it has none.</summary>
+    public string? ExposedUrl { get; init; }
+
     /// <summary>The address of the reverse proxy in front of the console; null: browsers use <see cref="Url"/>.</summary>
     public PublicAddress? Public { get; init; }
 
@@ -49,11 +51,17 @@ public sealed record ConsoleOptions
     /// <summary>The account that signs requests to the cluster; null: requests are not signed.</summary>
     public AclCredentials? Credentials { get; init; }
 
-    /// <summary>TLS towards name servers and brokers. Without <see cref="Trust"/> the console verifies no certificates.</summary>
+    /// <summary>TLS towards name servers and brokers.</summary>
     public bool Tls { get; init; }
 
-    /// <summary>Checks the certificates of the first cluster's nodes; null: all are accepted, as by Apache's default.</summary>
-    public TlsClient? Trust { get; init; }
+    /// <summary>Checks the root and the name of a node's certificate.</summary>
+    public TlsClient Trust { get; init; } = ClusterTarget.SystemTrust;
+
+    /// <summary>Takes the place of <see cref="Trust"/> for a cluster with <see cref="TrustsAny"/>.</summary>
+    public TlsClient AnyTrust { get; init; } = TlsClient.TrustingAll;
+
+    /// <summary>Any certificate of this cluster is accepted; with <c>--trust</c>, any that leads to its roots.</summary>
+    public bool TrustsAny { get; init; }
 
     /// <summary>The console connects to the VIP port of brokers (listen port − 2).</summary>
     public bool VipChannel { get; init; }
@@ -96,15 +104,8 @@ public sealed record ConsoleOptions
         }
 
         var url = configuration["urls"] ?? DefaultUrl;
-        problem = CheckUrl(url);
+        problem = CheckUrl(url) ?? CheckFlags(configuration);
         if (problem is not null) return null;
-        foreach (var name in (string[])["read-only", "tls", "vip"])
-        {
-            if (configuration[name] is null or "" or "true" or "false") continue;
-            problem = $"--{name}: '{configuration[name]}' is neither true nor false";
-            return null;
-        }
-
         if (
             !double.TryParse(configuration["poll"] ?? "2", NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
             || seconds is < 0.2 or > 60
@@ -118,8 +119,9 @@ public sealed record ConsoleOptions
         if (problem is not null) return null;
         var credentials = ReadAccount(configuration, out problem);
         if (problem is not null) return null;
-        var trust = ReadTrust(configuration["trust"], out problem);
+        var (trust, anyTrust) = ReadTrust(configuration["trust"], out problem);
         if (problem is not null) return null;
+        var trustsAny = configuration["trust-any"] == "true";
         var options = new ConsoleOptions
         {
             NameServers = nameServers,
@@ -129,16 +131,21 @@ public sealed record ConsoleOptions
             ExpectedGroups = (configuration["Expect:Groups"] ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries),
             Context = configuration["Expect:Context"] is { Length: > 0 } context ? (configuration["Expect:Folder"], context) : null,
             Url = url,
+            ExposedUrl = Exposure.FindUrl(url, configuration),
             Public = address,
             ReadOnly = configuration["read-only"] == "true",
-            Tls = configuration["tls"] == "true" || trust is not null,
+            Tls = configuration["tls"] == "true" || trustsAny || !string.IsNullOrEmpty(configuration["trust"]),
             Trust = trust,
+            AnyTrust = anyTrust,
+            TrustsAny = trustsAny,
             VipChannel = configuration["vip"] == "true",
             Credentials = credentials,
             PollInterval = TimeSpan.FromSeconds(seconds),
             DataFolder = ReadDataFolder(configuration["data"]),
             Auth = configuration["auth"] is { Length: > 0 } auth ? Path.GetFullPath(auth) : null,
         };
+        problem = configuration["external-auth"] == "true" ? null : Exposure.WhyOpen(options);
+        if (problem is not null) return null;
         var inData = options.DataFolder is { } folder ? Path.Combine(folder, $"settings-{options.ClusterKey}.json") : null;
         return options with { SettingsFile = configuration["settings"] is { Length: > 0 } file ? Path.GetFullPath(file) : inData };
     }
@@ -146,30 +153,28 @@ public sealed record ConsoleOptions
     /// <summary>Whether other options lead to the same cluster in the same way.</summary>
     public bool IsSameCluster(ConsoleOptions other) => ClusterTarget.Of(this).IsSame(ClusterTarget.Of(other));
 
-    /// <summary>A warning when other machines can reach the console; else null.</summary>
-    public string? Warning
-    {
-        get
-        {
-            if (IsLoopback(Host(Url))) return null;
-            return Auth is null
-                ? $"warning: {Url} can be reached from other machines, and there is no login, so each visitor may change everything; add --auth FILE or --read-only true"
-                : $"warning: {Url} can be reached from other machines, and browsers send passwords in clear text; let it listen on a loopback address, with a proxy with TLS in front of it (--public-url)";
-        }
-    }
+    /// <summary>A warning when passwords cross the network to this console; else null.</summary>
+    public string? Warning => Auth is null || ExposedUrl is null ? null
+        : $"warning: {ExposedUrl} can be reached from other machines, and browsers send passwords in clear text; let it listen on a "
+            + "loopback address, with a proxy with TLS in front of it (--public-url)";
 
-    private static TlsClient? ReadTrust(string? file, out string? problem)
+    private static string? CheckFlags(IConfiguration configuration) => ((string[])["read-only", "tls", "trust-any", "external-auth", "vip"])
+        .Where(name => configuration[name] is not (null or "" or "true" or "false"))
+        .Select(name => $"--{name}: '{configuration[name]}' is neither true nor false").FirstOrDefault();
+
+    private static (TlsClient Trust, TlsClient AnyTrust) ReadTrust(string? file, out string? problem)
     {
         problem = null;
+        if (string.IsNullOrEmpty(file)) return (ClusterTarget.SystemTrust, TlsClient.TrustingAll);
         try
         {
-            if (string.IsNullOrEmpty(file)) return null;
-            return file == "system" ? TlsClient.CheckingName(null) : TlsClient.CheckingRoots(file);
+            var roots = file == "system" ? null : file;
+            return (TlsClient.CheckingName(roots), TlsClient.CheckingRoots(roots));
         }
         catch (InvalidDataException e)
         {
             problem = $"--trust: {e.Message}";
-            return null;
+            return default;
         }
     }
 
@@ -234,7 +239,4 @@ public sealed record ConsoleOptions
         && uri.Scheme == Uri.UriSchemeHttp
             ? uri.Host
             : null;
-
-    private static bool IsLoopback(string? host) =>
-        host == "localhost" || (IPAddress.TryParse(host?.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
 }

@@ -13,12 +13,14 @@ internal static class ConsoleSwitches
           --urls URL           address of the console (default http://127.0.0.1:8082)
           --read-only          hides and refuses changes
           --auth FILE          users who may sign in; create its lines with: hash-password NAME admin|reader
+          --external-auth      something else, such as a proxy with a login, keeps strangers out: start without --auth
           --public-url URL     address of the reverse proxy in front of the console, such as https://rocketmq.example.com
           --proxies A,B        addresses of proxies on other machines
           --account FILE       account for the cluster, like tools.yml; or --access-key and --secret-key
-          --tls, --vip         connect to brokers with TLS, at their VIP port
-          --trust FILE         accept only certificates that lead to the roots in this PEM file; includes --tls
-          --trust system       the same with the roots of this machine
+          --tls                connect with TLS; a certificate must name its node and lead to a root of this machine
+          --trust FILE         trust the roots in this PEM file instead; includes --tls
+          --trust-any          accept any certificate of the cluster of --namesrv, or with --trust any of its roots; includes --tls
+          --vip                connect to brokers at their VIP port
           --ends-with-input    ends when standard input closes, as it does when the starting program ends
           --data DIR           folder for charts, alerts, audit log and sessions; off: store none
           --settings FILE      further clusters and alerts, which pages change too (default: a file in the folder of --data)
@@ -35,7 +37,7 @@ internal static class ConsoleSwitches
     ];
 
     /// <summary>Switches that need no value.</summary>
-    private static readonly string[] Flags = ["read-only", "tls", "vip", "ends-with-input"];
+    private static readonly string[] Flags = ["read-only", "tls", "trust-any", "external-auth", "vip", "ends-with-input"];
 
     /// <summary>Switches that .NET's host reads.</summary>
     private static readonly string[] HostSwitches = ["environment", "contentRoot", "applicationName"];

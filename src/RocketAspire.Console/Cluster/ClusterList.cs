@@ -50,6 +50,7 @@ public sealed class ClusterList : IHostedService
                 ? [new ClusterSettings
                 {
                     Name = ConsoleOptions.FirstCluster, Namesrv = string.Join(';', _options.NameServers), Cluster = _options.Cluster,
+                    Tls = _options.Tls, TrustAny = _options.TrustsAny,
                 }]
                 : settings.Clusters,
             cluster,
@@ -110,7 +111,8 @@ public sealed class ClusterList : IHostedService
                     Cluster = one.Cluster is { Length: > 0 } cluster ? cluster : null,
                     ExpectedGroups = [],
                     Context = null,
-                    Tls = one.Tls,
+                    Tls = one.Tls || one.TrustAny,
+                    TrustsAny = one.TrustAny,
                     VipChannel = one.Vip,
                 }
             );

@@ -22,11 +22,17 @@ public sealed record ClusterTarget(
     // The size of a frame (16 MiB) minus room for headers. A broker with a lower limit refuses larger messages itself.
     private const int MaxMessageBytes = (16 * 1024 * 1024) - (256 * 1024);
 
-    public static ClusterTarget Of(ConsoleOptions options) =>
-        new(options.NameServers, options.Credentials, options.Tls, options.VipChannel) { Trust = options.Trust, Cluster = options.Cluster };
+    /// <summary>One instance, so that two targets with this check are equal.</summary>
+    internal static TlsClient SystemTrust { get; } = TlsClient.CheckingName(null);
 
-    /// <inheritdoc cref="ConsoleOptions.Trust"/>
-    public TlsClient? Trust { get; init; }
+    public static ClusterTarget Of(ConsoleOptions options) => new(options.NameServers, options.Credentials, options.Tls, options.VipChannel)
+    {
+        Trust = options.TrustsAny ? options.AnyTrust : options.Trust,
+        Cluster = options.Cluster,
+    };
+
+    /// <summary>Decides which certificates the console accepts.</summary>
+    public TlsClient Trust { get; init; } = SystemTrust;
 
     /// <inheritdoc cref="ConsoleOptions.Cluster"/>
     public string? Cluster { get; init; }
@@ -51,7 +57,7 @@ public sealed record ClusterTarget(
             ConnectTimeout = Timeout,
             MaxMessageBytes = MaxMessageBytes,
             Credentials = Credentials,
-            Tls = Tls ? Trust ?? TlsClient.TrustingAll : null,
+            Tls = Tls ? Trust : null,
             VipChannel = VipChannel,
         },
         loggers);

@@ -1,4 +1,5 @@
 using System.Net;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -88,7 +89,9 @@ public static class StatusCheck
         {
             try
             {
-                await gateway.TestAsync(target with { NameServers = [server], Tls = !target.Tls }).ConfigureAwait(false);
+                // The other side of this test is a plain connection, so an unchecked certificate gives nothing more away.
+                var opposite = target with { NameServers = [server], Tls = !target.Tls, Trust = TlsClient.TrustingAll };
+                await gateway.TestAsync(opposite).ConfigureAwait(false);
             }
             catch (Exception e) when (ClusterReader.IsClusterFault(e) && e is not TargetTestException)
             {

@@ -32,6 +32,10 @@ public sealed record ClusterSettings
 
     public bool Tls { get; set; }
 
+    /// <summary>What <c>--trust-any</c> means for the cluster of <c>--namesrv</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrustAny { get; set; }
+
     /// <summary>Whether the console uses the VIP port of brokers.</summary>
     public bool Vip { get; set; }
 

@@ -97,14 +97,20 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             foreach (var arg in (object[])["--namesrv", nameServers, "--urls", Url, "--data", History(cluster.Resource)])
                 context.Args.Add(arg);
             foreach (var arg in cluster.Resource.Existing?.ConsoleArguments ?? []) context.Args.Add(arg);
-            // The console refuses each host name and origin that it doesn't know.
-            if (ForwardedUrl is { } forwarded) context.Args.Add("--public-url=" + forwarded);
+            if (ForwardedUrl is { } forwarded)
+            {
+                // The console refuses each host name and origin that it doesn't know. GitHub's login protects a forwarded port.
+                context.Args.Add("--public-url=" + forwarded);
+                context.Args.Add("--external-auth=true");
+            }
+
             if (topology is null) return;
             // The console uses the probes' account. It gets the file's path, so that the secret appears in no process list.
             var account = ProbeAccount.Of(topology, cluster.Resource.DataPath);
             if (account is { Credentials: not null, IsFile: true } && cluster.Resource.ToolAccount is null)
                 context.Args.Add("--account=" + account.Path);
-            if (ProbeTls.Of(topology) is not null) context.Args.Add("--tls=true");
+            // As for the probes: these nodes are the AppHost's own, and may have made their certificates themselves.
+            if (ProbeTls.Of(topology) is not null) context.Args.Add("--trust-any=true");
         });
         console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
         console.WithEnvironment(context => context.EnvironmentVariables["AppHost__Nodes"] = NodeList());

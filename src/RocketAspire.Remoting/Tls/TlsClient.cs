@@ -77,14 +77,16 @@ public sealed class TlsClient
         }
     }
 
-    /// <exception cref="AuthenticationException">The name is wrong. The handshake's own exception wouldn't say so.</exception>
+    /// <exception cref="AuthenticationException">The certificate is refused. The handshake's own exception wouldn't say why.</exception>
     private bool Accepts(string host, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         if (!_identity.Authenticate) return true;
-        if (!TlsCertificates.IsTrusted(shown, chain, errors, _roots)) return false;
+        if (shown is null) return false;
+        if (!TlsCertificates.IsTrusted(shown, chain, errors, _roots))
+            throw new AuthenticationException($"the certificate {shown.Subject} has no trusted root, or is out of date");
         var isNameWrong = _checksName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
         if (!isNameWrong) return true;
-        throw new AuthenticationException($"the certificate {shown!.Subject} doesn't name {host}: add it as an alternative name. "
+        throw new AuthenticationException($"the certificate {shown.Subject} doesn't name {host}: add it as an alternative name. "
             + "If the node's address changes, trust a root that signs only for this cluster, and set TlsCheckName to false");
     }
 }

@@ -47,12 +47,22 @@ internal sealed class ConnectionOptions
         Recursive = true,
     };
 
-    private readonly Option<bool> _tls = new("--tls") { Description = "Encrypt connections", Recursive = true };
+    private readonly Option<bool> _tls = new("--tls")
+    {
+        Description = "Encrypt connections; a certificate must name its node and lead to a root of this machine",
+        Recursive = true,
+    };
 
     private readonly Option<string?> _trust = new("--trust")
     {
-        Description = "Accept only certificates that lead to the roots in this PEM file; includes --tls",
+        Description = "Trust the roots in this PEM file instead; includes --tls",
         HelpName = "FILE",
+        Recursive = true,
+    };
+
+    private readonly Option<bool> _trustAny = new("--trust-any")
+    {
+        Description = "Accept any certificate, or with --trust any that leads to its roots; includes --tls",
         Recursive = true,
     };
 
@@ -92,7 +102,7 @@ internal sealed class ConnectionOptions
     /// <summary>For a command whose folder names the cluster.</summary>
     public void AddWithoutClusterTo(Command command)
     {
-        Option[] all = [_expect, _accessKey, _secretKey, _tls, _trust, _timeout];
+        Option[] all = [_expect, _accessKey, _secretKey, _tls, _trust, _trustAny, _timeout];
         foreach (var option in all) command.Options.Add(option);
     }
 
@@ -107,6 +117,7 @@ internal sealed class ConnectionOptions
         SecretKey = line.GetValue(_secretKey),
         Tls = line.GetValue(_tls),
         TrustedRoots = line.GetValue(_trust),
+        TrustsAny = line.GetValue(_trustAny),
         Timeout = line.GetValue(_timeout) is { } text ? ParseTimeout(text) : null,
     };
 

@@ -47,6 +47,7 @@ internal static class ConsoleCommand
                 url, "--read-only=" + (line.GetValue(readOnly) ? "true" : "false"), "--trust=" + roots, "--data=" + line.GetValue(data),
                 "--cluster=" + cluster, "--Expect:Groups=" + string.Join(';', chosen.Expect),
                 "--Expect:Context=" + chosen.Context?.Name, "--Expect:Folder=" + host.SettingsFolder,
+                "--trust-any=" + (chosen.TrustsAny ? "true" : "false"),
             ];
             await using var console = ConsoleProcess.Start(options, switches, host.Errors);
             var address = await console.WaitAsync(cancellationToken)

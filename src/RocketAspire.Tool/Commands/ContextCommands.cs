@@ -76,8 +76,9 @@ internal static class ContextCommands
                 Cluster = choice.Cluster,
                 AccessKey = choice.AccessKey,
                 SecretKey = choice.SecretKey,
-                Tls = choice.Tls || choice.TrustedRoots is not null,
+                Tls = choice.Tls || choice.NamesTrust,
                 TrustedRoots = choice.TrustedRoots is { } path ? Path.GetFullPath(path) : null,
+                TrustAny = choice.TrustsAny,
             };
             file.Write(saved with { Current = saved.Current ?? context });
             host.Output.WriteLine($"saved context {context}");

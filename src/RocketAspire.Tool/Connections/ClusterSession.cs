@@ -104,7 +104,8 @@ internal sealed class ClusterSession : IAsyncDisposable
     }
 
     /// <summary>The advice about a missing group has the command that forgets it.</summary>
-    public static string TextOf(Exception reason) => (reason as RocketMQBrokerNotFoundException)?.Explanation ?? reason.Message;
+    public static string TextOf(Exception reason) =>
+        (reason as RocketMQBrokerNotFoundException)?.Explanation ?? TlsTrust.Explain(reason.Message);
 
     /// <summary>Notes a broker group that a query asked by itself.</summary>
     public void AddGap(string group, Exception reason) => AddGap(new(group, reason, group, IsWholeGroup: true));

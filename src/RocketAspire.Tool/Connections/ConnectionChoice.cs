@@ -16,6 +16,9 @@ internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name,
     /// <summary>The broker groups of <c>--expect</c>.</summary>
     public IReadOnlyList<string> Expect { get; init; } = [];
 
+    /// <inheritdoc cref="ConnectionChoice.TrustsAny"/>
+    public bool TrustsAny { get; init; }
+
     /// <summary>The saved context that names the cluster, if one does. Each session reads its groups anew.</summary>
     public (string Name, Func<SeenGroups> ReadGroups)? Context { get; init; }
 
@@ -70,6 +73,12 @@ internal sealed record ConnectionChoice
 
     public string? TrustedRoots { get; init; }
 
+    /// <summary>Any certificate is accepted; with roots, any that leads to them.</summary>
+    public bool TrustsAny { get; init; }
+
+    /// <summary>Whether the command line says which certificates to accept. That turns TLS on, and replaces what a context says.</summary>
+    public bool NamesTrust => TrustsAny || TrustedRoots is not null;
+
     /// <summary>How long each request may take; null: short enough for an error within five seconds.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -90,18 +99,21 @@ internal sealed record ConnectionChoice
         if (!NameServerList.TryParse(saved.NameServers, out var nameServers, out var problem)) throw ToolException.WrongArgument(problem);
         var timeout = Timeout ?? host.RequestTimeout
             ?? TimeSpan.FromTicks(Math.Min(LongestTimeout.Ticks, AllNameServers.Ticks / nameServers.Count));
+        var (roots, trustsAny) = NamesTrust ? (TrustedRoots, TrustsAny) : (saved.TrustedRoots, saved.TrustAny);
+        var usesTls = Tls || saved.Tls || trustsAny || roots is not null;
         var options = new RocketMQClientOptions
         {
             NameServers = nameServers,
             RequestTimeout = timeout,
             ConnectTimeout = timeout,
             Credentials = string.IsNullOrEmpty(accessKey) ? null : new AclCredentials(accessKey, secretKey!),
-            Tls = Tls || saved.Tls || TrustedRoots is not null ? OpenTls(TrustedRoots ?? saved.TrustedRoots) : null,
+            Tls = usesTls ? OpenTls(roots, trustsAny) : null,
         };
         var addresses = string.Join(';', nameServers);
         var (name, cluster) = (context is null ? addresses : $"{context} ({addresses})", Cluster ?? saved.Cluster);
-        return new(options, cluster is null ? name : $"{cluster} at {name}", TrustedRoots ?? saved.TrustedRoots, cluster)
+        return new(options, cluster is null ? name : $"{cluster} at {name}", roots, cluster)
         {
+            TrustsAny = trustsAny,
             Expect = Expect,
             Context = context is null ? null : (context, () => GroupsOf(host, context)),
         };
@@ -148,11 +160,11 @@ internal sealed record ConnectionChoice
         throw ToolException.NotFound($"there is no context {name}; {(near is null ? "see rocketmq context list" : $"did you mean {near}?")}");
     }
 
-    private static TlsClient OpenTls(string? trustedRoots)
+    private static TlsClient OpenTls(string? roots, bool trustsAny)
     {
         try
         {
-            return trustedRoots is null ? TlsClient.TrustingAll : TlsClient.CheckingRoots(trustedRoots);
+            return TlsTrust.Of(roots, trustsAny);
         }
         catch (InvalidDataException e)
         {

@@ -81,8 +81,8 @@ internal static partial class FailureText
 
     /// <summary>What to try when a node has accepted the connection; null when it hasn't.</summary>
     public static string? AdviceOnConnection(string reason) =>
-        reason.Contains("TLS:", StringComparison.Ordinal)
-            ? "check that the node offers TLS, and that --trust names the root of its certificate"
+        TlsTrust.IsRefusal(reason) ? TlsTrust.Advice
+        : reason.Contains("TLS:", StringComparison.Ordinal) ? "check that the node offers TLS"
         : reason.Contains("closed by the peer", StringComparison.Ordinal)
             ? "check the address; if the node demands TLS, add --tls or --trust"
         : null;
@@ -101,6 +101,7 @@ internal static partial class FailureText
     private static string Line(string message, string? advice)
     {
         var line = ForDevelopers().Replace(message.ReplaceLineEndings(" "), "").TrimEnd('.', ' ');
+        if (TlsTrust.IsRefusal(line)) return TlsTrust.Explain(line);
         return advice is null || line.Contains(advice, StringComparison.Ordinal) ? line : $"{line}; {advice}";
     }
 

@@ -17,8 +17,12 @@ internal sealed record SavedContext
 
     public bool Tls { get; init; }
 
-    /// <summary>A PEM file with the roots that nodes' certificates lead to; null: every certificate is accepted.</summary>
+    /// <summary>A PEM file with the roots that nodes' certificates lead to; null: the system's roots.</summary>
     public string? TrustedRoots { get; init; }
+
+    /// <inheritdoc cref="ConnectionChoice.TrustsAny"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrustAny { get; init; }
 }
 
 /// <summary>All contexts of a user.</summary>

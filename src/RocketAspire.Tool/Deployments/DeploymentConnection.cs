@@ -46,7 +46,7 @@ internal static class DeploymentConnection
         var options = (choice with
         {
             NameServers = string.Join(';', nodes.Where(static node => node.IsNameServer).Select(static node => node.Address)),
-            Tls = choice.Tls || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
+            TrustsAny = choice.TrustsAny || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
             Timeout = choice.Timeout ?? RequestTimeout,
         }).ToOptions(host);
         var folder = Path.Combine([deployment.Folder.Path, .. deployment.Record.Hosts.Intersect([nodes[0].Host]), PublishedTls.FolderName]);

@@ -170,6 +170,7 @@ public abstract class LivePage : ComponentBase, IDisposable
     protected string Describe(Exception e) =>
         AclRefusal.Of(e) is { } refusal
             ? $"{(e is TargetTestException ? $"{L["nothing was changed, because"]} " : "")}{L[refusal.Reason]} {refusal.Subject} → {L[refusal.Advice]}"
+        : TlsTrust.IsRefusal(e.Message) ? TlsTrust.Explain(e.Message)
         : e is RocketMQException { Advice: { } advice } ? $"{e.Message}. → {advice}"
         : L.Message(e);
 

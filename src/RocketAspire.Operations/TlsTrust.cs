@@ -1,0 +1,29 @@
+using System.Text.RegularExpressions;
+using RocketAspire.Remoting.Tls;
+
+namespace RocketAspire.Operations;
+
+/// <summary>What the switches <c>--trust</c> and <c>--trust-any</c> of the tool and the console mean.</summary>
+internal static partial class TlsTrust
+{
+    public const string Advice = "give the root of a certificate that names the node with --trust FILE, or skip the check with --trust-any";
+
+    /// <param name="roots">A PEM file; null: the system's roots.</param>
+    /// <param name="trustsAny">Skips the check. Beside a file of roots it skips only the name, for nodes whose addresses change.</param>
+    /// <exception cref="InvalidDataException">The file can't be used.</exception>
+    public static TlsClient Of(string? roots, bool trustsAny) =>
+        !trustsAny ? TlsClient.CheckingName(roots)
+        : roots is null ? TlsClient.TrustingAll
+        : TlsClient.CheckingRoots(roots);
+
+    /// <summary>Whether a failure's text says that a node's certificate was refused.</summary>
+    public static bool IsRefusal(string failure) => failure.Contains("TLS: the certificate ", StringComparison.Ordinal);
+
+    /// <summary>Replaces the client's advice about a refused certificate, which names a service's settings. Other texts stay.</summary>
+    public static string Explain(string failure) => IsRefusal(failure) && !failure.Contains(Advice, StringComparison.Ordinal)
+        ? $"{ForServices().Replace(failure, "").TrimEnd('.', ' ')}; {Advice}"
+        : failure;
+
+    [GeneratedRegex(": add it as an alternative name.*?TlsCheckName to false")]
+    private static partial Regex ForServices();
+}
