@@ -107,8 +107,12 @@ internal static class DeadLetterOps
                     (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
                     if (!isSent) gaps.Add(queue);
                 }
+                else if (await copies.MayBeUnconfirmedAsync().ConfigureAwait(false))
+                {
+                    gaps.Add(queue);
+                }
 
-                // The offset stays before a letter that is left out, so that a later call finds it again.
+                // The offset stays before a letter that is left out or whose copy may get lost, so that a later call finds it again.
                 if (!gaps.Contains(queue)) done[queue] = record.QueueOffset + 1;
                 // After a kill, only the index shows the copies that the offset doesn't cover.
                 var mostUnmarked = await copies.IsBlindAsync().ConfigureAwait(false) ? 1 : Batch;

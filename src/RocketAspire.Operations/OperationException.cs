@@ -48,6 +48,8 @@ internal static class Refusals
     public const string FixedSetting = "{0} can't be changed while {1} runs";
     public const string HidesMessages =
         "consumers would no longer read {1} messages of topic {0}; keep the read queues until they are consumed";
+    public const string HidesWaiting =
+        "delayed messages or open transactions of topic {0} may wait for a removed queue; keep the read queues until they are delivered";
     public const string UnreadQueues = "producers would write to queues of topic {0} that no consumer reads";
     public const string BeyondQueue = "queue {0} of {1} ends at offset {2}";
     public const string LiteOffsets = "group {0} reads lite topics, whose offsets this change can't move";

@@ -35,6 +35,7 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
     private readonly Dictionary<(string Master, string Topic), RecentRetries> _retries = [];
     private readonly HashSet<string> _askedForIndex = [];
     private volatile bool _isBlind;
+    private Task<bool>? _hasLoneMaster;
 
     /// <summary>Sends that use these routes avoid the brokers that a search couldn't reach.</summary>
     public RecentRoutes Routes { get; } = new(call);
@@ -86,13 +87,32 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
         foreach (var master in _masters.Values.SelectMany(static all => all).Except(_askedForIndex).TakeWhile(_ => !_isBlind).ToList())
         {
             _askedForIndex.Add(master);
-            var asking = call.Admin.Brokers.GetConfigAsync(master, call.Token);
-            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (asking.IsCompletedSuccessfully && (await asking.ConfigureAwait(false)).GetValueOrDefault("messageIndexEnable") == "false")
-                _isBlind = true;
+            if (await SettingAsync(master, "messageIndexEnable").ConfigureAwait(false) == "false") _isBlind = true;
         }
 
         return _isBlind;
+    }
+
+    /// <summary>Whether a synchronous master lacks its slave. The index also finds a copy that such a master didn't acknowledge.</summary>
+    public Task<bool> MayBeUnconfirmedAsync() => _hasLoneMaster ??= HasLoneMasterAsync();
+
+    private async Task<bool> HasLoneMasterAsync()
+    {
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        foreach (var master in view.Masters.Where(master => view.Nodes.Count(node => node.BrokerName == master.BrokerName) == 1))
+        {
+            if (await SettingAsync(master.Address, "brokerRole").ConfigureAwait(false) == "SYNC_MASTER") return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Null when the broker doesn't tell.</summary>
+    private async Task<string?> SettingAsync(string master, string name)
+    {
+        var asking = call.Admin.Brokers.GetConfigAsync(master, call.Token);
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking.IsCompletedSuccessfully ? (await asking.ConfigureAwait(false)).GetValueOrDefault(name) : null;
     }
 
     private async Task<List<string>> MastersAsync(string topic)

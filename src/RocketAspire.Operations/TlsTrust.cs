@@ -21,8 +21,10 @@ internal static partial class TlsTrust
 
     /// <summary>Replaces the client's advice about a refused certificate, which names a service's settings. Other texts stay.</summary>
     public static string Explain(string failure) => IsRefusal(failure) && !failure.Contains(Advice, StringComparison.Ordinal)
-        ? $"{ForServices().Replace(failure, "").TrimEnd('.', ' ')}; {Advice}"
+        ? $"{WithoutAdvice(failure)}; {Advice}"
         : failure;
+
+    public static string WithoutAdvice(string failure) => ForServices().Replace(failure, "").TrimEnd('.', ' ');
 
     [GeneratedRegex(": add it as an alternative name.*?TlsCheckName to false")]
     private static partial Regex ForServices();

@@ -59,18 +59,21 @@ internal static class TopicOps
             ?? await SettingsAsync(call, name).ConfigureAwait(false);
         var shrinks = masters.Any(one => one.Topic is { } old && edit(old, 0).ReadQueueNums < old.ReadQueueNums);
         var unread = shrinks ? await UnreadAsync(call, name).ConfigureAwait(false) : [];
+        var waiting = shrinks ? await WaitingCounts.ReadAsync(call).ConfigureAwait(false) : null;
+        var mayWait = waiting is not null && (waiting.Of(name) > 0 || !waiting.IsComplete);
         var writes = await Task.WhenAll(masters.Select(async one => TopicWrite.Of(
             call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), one.Topic,
-            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName, one.Topic))).ClosedIf(one.IsDrained)))
+            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName, one.Topic, mayWait))).ClosedIf(one.IsDrained)))
             .ConfigureAwait(false);
         var lost = unread.Where(queue => writes.Any(one =>
             one.Master.BrokerName == queue.Queue.BrokerName && queue.Queue.QueueId >= one.After.ReadQueueNums)).ToList();
         if (!isForced && lost.Sum(static queue => queue.Skipped) is > 0 and var hidden)
             throw new OperationException(Refusals.HidesMessages, name, $"{hidden}");
+        if (!isForced && mayWait && writes.Any(static one => one.After.ReadQueueNums < one.Before?.ReadQueueNums))
+            throw new OperationException(Refusals.HidesWaiting, name);
         if (!isForced && writes.Any(static one => Surplus(one.After) > Math.Max(0, Surplus(one.Before))))
             throw new OperationException(Refusals.UnreadQueues, name);
         await LiteBrokers.DemandAsync(call, writes).ConfigureAwait(false);
-        NoteFewerQueues(call, writes);
         await NoteSlavesAsync(call, writes).ConfigureAwait(false);
         return (writes, new(() => Task.FromResult<IEnumerable<OffsetMove>>(lost),
             () => WriteAsync(call, $"topic {name} was not changed on all brokers", writes)));
@@ -129,21 +132,12 @@ internal static class TopicOps
 
     /// <summary>Returns the least number of read queues on a broker that hides none of these messages.</summary>
     /// <remarks>A delayed or half message keeps its queue while it waits, and no offset shows it. So such topics keep all queues.</remarks>
-    public static int LeastQueues(IEnumerable<OffsetMove> unread, string brokerName, TopicConfig? topic) =>
-        topic is not null && TopicSummary.KindOf(topic) is TopicKind.Delay or TopicKind.Transaction
+    /// <param name="mayWait">The topic has such messages now, or they couldn't be counted. Topics without a kind take them too.</param>
+    public static int LeastQueues(IEnumerable<OffsetMove> unread, string brokerName, TopicConfig? topic, bool mayWait) =>
+        topic is not null && (mayWait || TopicSummary.KindOf(topic) is TopicKind.Delay or TopicKind.Transaction)
             ? topic.ReadQueueNums
             : unread.Where(one => one.Queue.BrokerName == brokerName && one.Skipped > 0).Select(static one => one.Queue.QueueId + 1)
                 .DefaultIfEmpty().Max();
-
-    /// <summary>Topics without a kind take delayed messages too.</summary>
-    public static void NoteFewerQueues(OperationContext call, IEnumerable<TopicWrite> writes)
-    {
-        foreach (var write in writes.Where(static one => one.After.ReadQueueNums < one.Before?.ReadQueueNums))
-        {
-            call.Note(
-                $"no consumer gets delayed messages and open transactions that wait for a removed queue of topic {write.After.TopicName}");
-        }
-    }
 
     /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
     public static async Task WriteAsync(OperationContext call, string failure, IReadOnlyList<TopicWrite> writes)

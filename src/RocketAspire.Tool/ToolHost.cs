@@ -86,5 +86,15 @@ internal sealed record ToolHost
         : File.Exists(path) ? EditedFile.Open(path)
         : throw ToolException.WrongArgument($"there is no file {path}");
 
+    /// <summary>Asks the user whether to go on.</summary>
+    public async Task<bool> ConfirmAsync(string question, CancellationToken token)
+    {
+        Errors.Write(question + " [y/N] ");
+        await Errors.FlushAsync(token);
+        var answer = await Task.Run(ReadLine, token).WaitAsync(token);
+        if (answer is null) Errors.WriteLine();
+        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
+    }
+
     private static TextWriter WriterOf(Stream stream) => TextWriter.Synchronized(new StreamWriter(stream, Utf8) { AutoFlush = true });
 }

@@ -16,6 +16,22 @@ public sealed class ModelTests
         Assert.NotNull(cluster.Topology);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_the_forwarded_console_of_a_codespace_is_told_that_something_else_protects_it(bool isCodespace)
+    {
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
+            [$"--CODESPACES={isCodespace}", "--CODESPACE_NAME=shop", "--GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN=example.com"],
+            TestContext.Current.CancellationToken);
+        var console = builder.Resources.Single(static resource => resource.Name == "rocketmq-console");
+
+        List<object> args = [];
+        foreach (var annotation in console.Annotations.OfType<CommandLineArgsCallbackAnnotation>()) await annotation.Callback(new(args));
+
+        Assert.Equal(isCodespace, args.Contains("--external-auth=true"));
+    }
+
     [Fact]
     public async Task Resources_called_proxy_and_console_stand_before_and_behind_a_cluster()
     {

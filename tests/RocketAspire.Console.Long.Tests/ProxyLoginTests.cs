@@ -66,7 +66,7 @@ public sealed class ProxyLoginTests
     [Fact]
     public async Task Other_hosts_and_origins_stay_refused_behind_a_proxy()
     {
-        await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1", "--public-url", Public);
+        await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1", "--public-url", Public, "--external-auth");
         using var rebound = new Visitor(console.Url).Always("Host", "evil.example");
         using var other = new Visitor(console.Url).Always("Origin", "http://rocketmq.example.com");
 

@@ -144,22 +144,6 @@ public sealed class UserTests
     public void A_login_never_redirects_to_another_site(string? asked, string expected) =>
         Assert.Equal(expected, LoginEndpoints.SafePath(asked));
 
-    [Theory]
-    [InlineData("http://127.0.0.1:8082", null, null)]
-    [InlineData("http://localhost:8082", null, null)]
-    [InlineData("http://0.0.0.0:8082", null, "there is no login")]
-    [InlineData("http://*:8082", null, "there is no login")]
-    [InlineData("http://10.0.0.1:8082", "users", "in clear")]
-    public void A_console_that_other_machines_can_reach_prints_a_warning(string url, string? auth, string? expected)
-    {
-        string[] args = auth is null ? ["--urls", url] : ["--urls", url, "--auth", auth];
-        var options = ConsoleOptions.Read(new ConfigurationBuilder().AddCommandLine(args).Build(), out var problem);
-
-        Assert.Null(problem);
-        if (expected is null) Assert.Null(options!.Warning);
-        else Assert.Contains(expected, options!.Warning, StringComparison.Ordinal);
-    }
-
     [Fact]
     public void Wrong_arguments_of_hash_password_print_its_usage()
     {

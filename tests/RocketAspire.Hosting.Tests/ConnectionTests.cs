@@ -116,8 +116,9 @@ public sealed class ConnectionTests
     public void The_console_of_an_existing_cluster_checks_certificates_unless_all_are_trusted() => Model([], cluster =>
     {
         cluster.AsExisting(cluster.ApplicationBuilder.AddParameter("name-servers", "192.0.2.1:9876"));
+        Assert.Equal(["--trust=system", "--trust-any=true"], cluster.WithExistingTls(checkName: false).Resource.Existing!.ConsoleArguments);
         Assert.Equal(["--trust=system"], cluster.WithExistingTls().Resource.Existing!.ConsoleArguments);
-        Assert.Equal(["--tls=true"], cluster.WithExistingTls(trustAny: true).Resource.Existing!.ConsoleArguments);
+        Assert.Equal(["--trust-any=true"], cluster.WithExistingTls(trustAny: true).Resource.Existing!.ConsoleArguments);
     });
 
     [Fact]

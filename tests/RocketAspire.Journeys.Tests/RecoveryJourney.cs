@@ -59,7 +59,7 @@ public sealed class RecoveryJourney
         await user.AdministerAsync("topic create Orders --queues 2");
         await user.AdministerAsync("group create Audit");
         await user.AdministerAsync($"message send Orders {new string('x', 3500)} --count {Read}");
-        await user.AdministerAsync("offset reset Audit Orders --to end");
+        await user.AdministerAsync("offset reset Audit Orders --to end --yes");
         await user.AdministerAsync($"message send Orders unread --count {Unread}");
         await user.VerifyAsync();
     }

@@ -33,10 +33,11 @@ public sealed class CatalogueTests
         "1003 group mode copying Walked pop", "4444 group mode absent Walked pop", "000- group delete made", "---3 group delete pulling",
 
         "0003 offset list pulling", "4403 offset list reading", "4444 offset list pulling --topic Absent",
-            "0003 offset reset pulling Walked --to end",
-        "2222 offset reset pulling Walked --to 1.5", "4403 offset reset reading Chat --to end", "0003 offset clone pulling copying",
+            "0003 offset reset pulling Walked --to end --yes",
+        "2222 offset reset pulling Walked --to 1.5", "4403 offset reset reading Chat --to end --yes",
+        "0003 offset clone pulling copying --yes",
         "4444 offset clone pulling mistyped", "-113 offset clone pulling popping",
-            "0000 offset set pulling Walked --broker broker-a --queue 0 --offset 1",
+            "0000 offset set pulling Walked --broker broker-a --queue 0 --offset 1 --yes",
         "2222 offset set pulling Walked --broker broker-a --queue 0 --offset 99",
             "4411 offset set reading Chat --broker broker-a --queue 0 --offset 0",
 
@@ -55,7 +56,7 @@ public sealed class CatalogueTests
             "0003 broker producers",
         "0003 broker stats", "0003 broker set broker-b fileReservedTime=48", "2222 broker set broker-a fileReservedTime=abc",
         "4444 broker set broker-a nosuchKey=1", "0003 broker writable broker-b off", "0003 broker writable broker-b on",
-            "0003 ~broker clean queues",
+            "0003 ~broker clean queues --yes",
 
         "0000 name-server list", "0000 name-server config", "0000 name-server set orderMessageEnable=true",
             "4444 name-server set nosuchKey=1",

@@ -18,7 +18,7 @@ public sealed class ClusterTests(SharedCluster cluster)
         Assert.Equal("48", setting[0].GetProperty("value").GetString());
         var details = await ToolRun.DoneAsync(own, "broker", "show", "broker-a");
         Assert.Contains("commitLogMaxOffset", details.Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(own, "broker", "clean", "queues");
+        await ToolRun.DoneAsync(own, "broker", "clean", "queues", "--yes");
         await ToolRun.DoneAsync(own, "broker", "producers");
         await ToolRun.DoneAsync(own, "broker", "stats");
         (await ToolRun.OfAsync(own, "broker", "show", "broker-c")).Failed(4, "did you mean broker-");

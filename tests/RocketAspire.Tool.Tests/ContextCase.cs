@@ -16,6 +16,7 @@ public abstract class ContextCase : IAsyncLifetime
     {
         Server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         await DoneAsync("context add shop -n " + Server.ConnectionString);
+        await DoneAsync("context use shop");
         await DoneAsync("topic create Orders --queues 1");
         await DoneAsync("group create parcels");
     }

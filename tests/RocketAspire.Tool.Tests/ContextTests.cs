@@ -1,5 +1,6 @@
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
+using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Tests;
 
@@ -17,6 +18,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         Assert.Equal(0, (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).ExitCode);
         Assert.Equal(0,
             (await RunAsync("context", "add", "gone", "-n", "127.0.0.1:1", "--access-key", "a", "--secret-key", "its-secret")).ExitCode);
+        Assert.Equal(0, (await RunAsync("context", "use", "test")).ExitCode);
         Assert.Equal(0, (await RunAsync("topic", "list")).ExitCode);
         (await RunAsync("topic", "list", "-c", "gone")).Failed(3, "127.0.0.1:1");
         Assert.Equal(0, (await RunAsync("context", "use", "gone")).ExitCode);
@@ -51,7 +53,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     {
         File.WriteAllText(_settings["contexts.json"], content);
         Assert.Equal(0, (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).ExitCode);
-        Assert.Equal(0, (await RunAsync("topic", "list")).ExitCode);
+        Assert.Equal(0, (await RunAsync("topic", "list", "-c", "test")).ExitCode);
     }
 
     [Fact]
@@ -69,12 +71,13 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Adding_a_context_says_that_it_became_current_and_that_a_secret_from_the_environment_is_not_saved()
+    public async Task Adding_a_context_leaves_the_current_one_and_says_that_a_secret_from_the_environment_is_not_saved()
     {
         var first = await AddAsync("first");
         var second = await AddAsync("second", "--secret-key", "given");
 
-        Assert.Contains("first is the current context", first.Errors, StringComparison.Ordinal);
+        Assert.Null(new ContextFile(_settings.Path).Read().Current);
+        Assert.Contains("rocketmq context use first", first.Output, StringComparison.Ordinal);
         Assert.Contains("doesn't keep ROCKETMQ_SECRET_KEY", first.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("its-secret", File.ReadAllText(_settings["contexts.json"]), StringComparison.Ordinal);
         Assert.Equal((0, 0, ""), (first.ExitCode, second.ExitCode, second.Errors));

@@ -35,7 +35,7 @@ public sealed class DrainTests
             .DemandAsync(server.Brokers[1].Address, RemotingCommand.CreateRequest(RequestCode.GetAllConsumerOffset), Ct);
         Assert.Equal(0, ConsumerOffsets.Decode(offsets.Body.Span)[("Orders", "billing")][0]);
 
-        await RunAsync(server, "offset set billing Orders --broker broker-a --queue 0 --offset 1");
+        await RunAsync(server, "offset set billing Orders --broker broker-a --queue 0 --offset 1 --yes");
         var done = await DrainAsync(server, "--wait", "1m");
         Assert.Equal(0, done.ExitCode);
         Assert.EndsWith("publish with --drained broker-a", done.Output.TrimEnd(), StringComparison.Ordinal);
@@ -111,7 +111,7 @@ public sealed class DrainTests
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         using var folder = new TemporaryFolder();
         await RunAsync(server, "topic create Orders --queues 1 --broker broker-a", "group create billing", "message send Orders x",
-            "offset set billing Orders --broker broker-a --queue 0 --offset 1");
+            "offset set billing Orders --broker broker-a --queue 0 --offset 1 --yes");
         var options = new RocketMQConsumerOptions
         {
             NameServers = server.ConnectionString,
@@ -173,7 +173,7 @@ public sealed class DrainTests
 
         await Eventually.TrueAsync("the copy", async () =>
             (await server.Admin.Topics.ListAsync(Ct)).Single(static one => one.Name == "Lone").Configs.ContainsKey("broker-b"));
-        await RunAsync(server, "offset set billing Orders --broker broker-a --queue 0 --offset 1");
+        await RunAsync(server, "offset set billing Orders --broker broker-a --queue 0 --offset 1 --yes");
         Assert.Equal(0, (await draining).ExitCode);
     }
 

@@ -95,14 +95,4 @@ public sealed class FailureTests(SharedCluster cluster)
             .Failed(3, "may have stored", "rocketmq message find Uncertain");
         Assert.Single(await server.GetMessagesAsync("Uncertain", Ct));
     }
-
-    [Fact]
-    public async Task Nodes_speak_TLS()
-    {
-        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
-        await using var server = await RocketMQTestServer.StartAsync(new() { UseTls = true }, Ct);
-        (await ToolRun.OfAsync(server, "topic", "list")).Failed(3, "no name server answers");
-        await ToolRun.DoneAsync(server, "topic", "list", "--tls");
-        await ToolRun.DoneAsync(server, "topic", "list", "--trust", server.CertificatePath!);
-    }
 }

@@ -60,6 +60,21 @@ public sealed class McpTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task A_send_that_is_not_acknowledged_is_an_error()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
+        await server.CreateTopicAsync("Orders", cancellationToken: Ct);
+        await server.Brokers[1].StopAsync();
+        await using var assistant = await Assistant.StartAsync(server, "--allow-changes");
+        Dictionary<string, object?> message = new() { ["topic"] = "Orders", ["body"] = "x" };
+        await assistant.DoneAsync("message_send", message);
+
+        var failure = await assistant.FailedAsync("message_send", new(message) { ["confirm"] = true });
+
+        Assert.Contains("may still be delivered", failure, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_preview_holds_only_while_it_is_recent_and_true()
     {
         await Server.CreateTopicAsync("Grown", queues: 1, cancellationToken: Ct);

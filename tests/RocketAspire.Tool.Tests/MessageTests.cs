@@ -212,7 +212,7 @@ public sealed class MessageTests(SharedCluster cluster)
         await ToolRun.DoneAsync(server, "topic", "create", "Emptied", "--queues", "1");
         await ToolRun.DoneAsync(server, "message", "send", "Emptied", "old");
         var old = Assert.Single(await server.GetMessagesAsync("Emptied", Ct));
-        await ToolRun.DoneAsync(server, "topic", "delete", "Emptied");
+        await ToolRun.DoneAsync(server, "topic", "delete", "Emptied", "--yes");
         await ToolRun.DoneAsync(server, "topic", "create", "Emptied", "--queues", "1");
         await ToolRun.DoneAsync(server, "message", "send", "Emptied", "new");
         var popper = new PoppingClient(connection, server.Brokers[0].Address, "Emptied", "popping");

@@ -24,7 +24,7 @@ public sealed class OffsetTests(SharedCluster cluster)
         Assert.Equal(4, await BacklogAsync("movers", "Moved"));
         effect = (await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "end", "--dry-run", "-o", "json")).Json;
         Assert.Equal(4, Sum(effect.GetProperty("queues"), "skipped"));
-        await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "end");
+        await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "end", "--yes");
         Assert.Equal(0, await BacklogAsync("movers", "Moved"));
         await ToolRun.DoneAsync(Server, "offset", "reset", "movers", "Moved", "--to", "1h");
         Assert.Equal(4, await BacklogAsync("movers", "Moved"));
@@ -39,7 +39,7 @@ public sealed class OffsetTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "group", "create", "copies");
         var effect = await ToolRun.DoneAsync(Server, "offset", "clone", "originals", "copies", "--topic", "Copied", "--dry-run");
         Assert.Contains("would give group copies the offsets of group originals", effect.Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(Server, "offset", "clone", "originals", "copies", "--topic", "Copied");
+        await ToolRun.DoneAsync(Server, "offset", "clone", "originals", "copies", "--topic", "Copied", "--yes");
         var after = (await ToolRun.DoneAsync(Server, "offset", "list", "copies", "--topic", "Copied", "-o", "json")).Json;
         Assert.Equal(Offsets(before), Offsets(after));
     }

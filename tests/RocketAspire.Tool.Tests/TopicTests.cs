@@ -87,7 +87,7 @@ public sealed class TopicTests(SharedCluster cluster)
         Assert.Equal(["4 2", "4 2"], await QueuesAsync("Shrunk"));
 
         await ToolRun.DoneAsync(Server, "group", "create", "shrinkers");
-        await ToolRun.DoneAsync(Server, "offset", "reset", "shrinkers", "Shrunk", "--to", "end");
+        await ToolRun.DoneAsync(Server, "offset", "reset", "shrinkers", "Shrunk", "--to", "end", "--yes");
         await ToolRun.DoneAsync(Server, "topic", "update", "Shrunk", "--queues", "2");
         Assert.Equal(["2 2", "2 2"], await QueuesAsync("Shrunk"));
     }

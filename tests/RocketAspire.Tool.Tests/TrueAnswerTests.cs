@@ -191,6 +191,7 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     {
         using var settings = new TemporaryFolder();
         await RunAsync("context", "add", "staging", "-n", "127.0.0.1:1");
+        await RunAsync("context", "use", "staging");
         var created = await RunAsync("topic", "create", "Named", "-o", "json");
         Assert.Contains("wins over the current context staging", created.Errors, StringComparison.Ordinal);
         Assert.Equal(Server.ConnectionString, created.Json.GetProperty("cluster").GetString());

@@ -94,9 +94,6 @@ internal sealed class DeclarationChanges(OperationContext call, IReadOnlyList<De
         if (_groups.Count > 0) await GroupOps.WriteAsync(call, "the groups were not changed on all brokers", _groups).ConfigureAwait(false);
     }
 
-    /// <inheritdoc cref="TopicOps.NoteFewerQueues"/>
-    public void NoteFewerQueues() => TopicOps.NoteFewerQueues(call, _topics);
-
     private static async Task ApplyAtAsync(
         OperationContext call, IReadOnlyList<BrokerEndpoint> brokers, BrokerAbilities abilities, DeclarationSet declared)
     {

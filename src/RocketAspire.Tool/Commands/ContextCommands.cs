@@ -51,7 +51,7 @@ internal static class ContextCommands
     private static Command Add(ToolHost host, ContextFile file, ConnectionOptions connection)
     {
         var name = new Argument<string>("name") { Description = "A name for the cluster" };
-        var command = new Command("add", "Saves a cluster under a name, or replaces it; the first one becomes the current one") { name };
+        var command = new Command("add", "Saves a cluster under a name, or replaces it; only context use makes it the current one") { name };
         connection.AddTo(command);
         command.SetAction(line =>
         {
@@ -80,10 +80,10 @@ internal static class ContextCommands
                 TrustedRoots = choice.TrustedRoots is { } path ? Path.GetFullPath(path) : null,
                 TrustAny = choice.TrustsAny,
             };
-            file.Write(saved with { Current = saved.Current ?? context });
-            host.Output.WriteLine($"saved context {context}");
-            if (saved.Current is null && host.IsTerminal)
-                host.Errors.WriteLine($"{context} is the current context, so commands that name no cluster go there");
+            file.Write(saved);
+            host.Output.WriteLine(saved.Current == context
+                ? $"saved context {context}, which is the current one"
+                : $"saved context {context}; commands go there only with --context {context}, or after rocketmq context use {context}");
             if (choice.AccessKey is null) NoteUnsaved(host, ConnectionChoice.AccessKeyVariable, "--access-key");
             if (choice.SecretKey is null) NoteUnsaved(host, ConnectionChoice.SecretKeyVariable, "--secret-key");
             return ToolExit.Success;

@@ -59,7 +59,7 @@ internal static partial class FailureText
             Refusals.BeyondQueue => (ToolExit.WrongArguments, "see rocketmq topic show"),
             Refusals.NeedsRelease => (ToolExit.Failed, "leave that out"),
             Refusals.FixedSetting => (ToolExit.Failed, "change the node's file and restart it"),
-            Refusals.HidesMessages => (ToolExit.Failed, "or add --force to lose them"),
+            Refusals.HidesMessages or Refusals.HidesWaiting => (ToolExit.Failed, "or add --force to lose them"),
             Refusals.UnreadQueues => (ToolExit.Failed, "give at least as many read queues"),
             Refusals.HiddenAccount => (ToolExit.Failed, "give all its settings and permissions, and --force"),
             Refusals.ReadOnlyBroker => (ToolExit.Failed, "use rocketmq broker set {0} brokerPermission=6"),

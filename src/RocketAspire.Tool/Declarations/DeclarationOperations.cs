@@ -35,7 +35,7 @@ internal static class DeclarationOperations
         },
         new("", "apply", "Applies a topics file; deletes only with --prune, and shrinks only with --shrink.", ApplyAsync)
         {
-            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts],
+            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Consent.Yes],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
@@ -82,7 +82,7 @@ internal static class DeclarationOperations
         var (pace, done) = (new Pace(call, "made") { Unit = "changes" }, 0);
         var drift = await CompareFileAsync(call with { Advance = () => pace.Report(Interlocked.Increment(ref done), null) });
         if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
-        return new(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
+        return new Proposal(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
         {
             try
             {
@@ -94,14 +94,14 @@ internal static class DeclarationOperations
             }
 
             return Answer(drift, "have changed");
-        });
+        }).AskingFirst(call);
     }
 
     private static AnswerFacts Answer(Drift drift, string verb) => new AnswerFacts(
         drift.Count > 0 ? $"{drift.Count} of the topics, groups and accounts {verb}"
         : drift.Obstacles.Count > 0 ? "the file doesn't fit this cluster"
         : "the registered broker groups have all that the file declares")
-        .With("brokers", drift.Brokers).With("differences", drift.ToTable());
+    { Loss = drift.Loss }.With("brokers", drift.Brokers).With("differences", drift.ToTable());
 
     private static async Task<Drift> CompareFileAsync(OperationCall call)
     {

@@ -32,6 +32,9 @@ internal sealed class Drift
     /// <summary>Why <c>apply</c> can't begin. <c>diff</c> shows the differences nevertheless.</summary>
     public List<Exception> Obstacles { get; } = [];
 
+    /// <summary>The unread messages of the deleted topics and groups. A message counts again for each deleted group.</summary>
+    public Unread Loss { get; set; }
+
     /// <summary>The number of topics, groups and accounts that would change.</summary>
     public int Count => Names.Count();
 

@@ -5,6 +5,7 @@ using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Declarations;
 
@@ -40,7 +41,6 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
             }
         }
 
-        _changes.NoteFewerQueues();
         var unlisted = live.TopicNames.Except(topics.Select(static one => one.Name)).ToList();
         if (prunes) await PruneTopicsAsync(unlisted);
         else unlisted.ForEach(name => drift.Add(DriftAction.Keep, "topic", name, null));
@@ -51,21 +51,23 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
         var topics = await Pace.Reporting(call, "checked", "topics", names.Count).AskEachAsync(names, async name =>
         {
             var queues = await TopicOps.QueuesAsync(call, name);
-            return (name, queues, await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token));
+            var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token);
+            return (name, queues, groups, await _losses.OfTopicAsync(name, groups));
         });
-        foreach (var (name, queues, groups) in topics)
+        foreach (var (name, queues, groups, unread) in topics)
         {
+            drift.Loss += unread;
             drift.Add(DriftAction.Delete, "topic", name, null, "messages", queues.Sum(static one => one.Skipped));
-            AddLoss("topic", name, "waitingMessages", (await _losses.WaitingAsync(name)).Shown);
-            if (groups.Count > 0) AddLoss("topic", name, "offsetsOf", string.Join(", ", groups));
+            AddLoss("topic", name, "waitingMessages", await _losses.WaitingAsync(name));
+            if (groups.Count > 0) drift.Add(DriftAction.Delete, "topic", name, null, "offsetsOf", string.Join(", ", groups));
         }
 
         if (names.Count > 0) drift.Steps.Add(() => TopicOps.DeleteAsync(call, Masters, names));
     }
 
-    private void AddLoss(string subject, string name, string what, object? count)
+    private void AddLoss(string subject, string name, string what, Unread lost)
     {
-        if (count is not 0L) drift.Add(DriftAction.Delete, subject, name, null, what, count);
+        if (!lost.IsNone) drift.Add(DriftAction.Delete, subject, name, null, what, lost.Shown);
     }
 
     private async Task AddGroupsAsync(IReadOnlyList<DeclaredGroup> groups)
@@ -90,15 +92,17 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
         var groups = await Pace.Reporting(call, "checked", "groups", names.Count).AskEachAsync(names, async name =>
         {
             await GroupOps.NoteClientsAsync(call, name);
-            var backlog = await OffsetOps.BacklogAsync(call, name, null);
+            var backlog = Unread.SkippedBy(await OffsetOps.BacklogAsync(call, name, null));
             var hasLetters = live.Masters.Any(one => one.Tables.Topics.ContainsKey(TopicNames.Dlq(name)));
-            return (name, backlog, hasLetters ? await _losses.DeadLettersAsync(name) : 0);
+            return (name, backlog, hasLetters ? await _losses.DeadLettersAsync(name) : default);
         });
         foreach (var (name, backlog, letters) in groups)
         {
+            var retries = await _losses.RetriesAsync(name);
+            drift.Loss += backlog + retries + letters;
             drift.Add(DriftAction.Delete, "group", name, null);
-            AddLoss("group", name, "notConsumed", backlog.Sum(static one => one.Skipped));
-            AddLoss("group", name, "waitingRetries", (await _losses.RetriesAsync(name)).Shown);
+            AddLoss("group", name, "notConsumed", backlog);
+            AddLoss("group", name, "waitingRetries", retries);
             AddLoss("group", name, "deadLetters", letters);
         }
 
@@ -121,7 +125,8 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
         if (mayShrink && queues == old.WriteQueueNums && queues < reads)
         {
             var unread = await TopicOps.UnreadAsync(call, topic.Name);
-            reads = Math.Max(queues, TopicOps.LeastQueues(unread, master.Broker.BrokerName, old));
+            var mayWait = !(await _losses.WaitingAsync(topic.Name)).IsNone;
+            reads = Math.Max(queues, TopicOps.LeastQueues(unread, master.Broker.BrokerName, old, mayWait));
         }
 
         if (reads > queues && (mayShrink || queues == old.WriteQueueNums))

@@ -86,7 +86,10 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
         if (!_previewed.TryRemove(key, out var before) && isConfirmed)
             throw ToolException.WrongArgument("this change's effect wasn't told yet: first call without confirm and with the same values");
         var effect = await call.RunAsync(operation, isPreview: true);
-        var now = new Preview(time.GetUtcNow(), (effect as AnswerFacts)?.Stake, JsonText.Of(effect));
+        var now = new Preview(time.GetUtcNow(), (effect as AnswerFacts)?.Stake, JsonText.Of(effect))
+        {
+            IsCounted = effect is not AnswerFacts { Loss.MayBeMore: true },
+        };
         var reason = !isConfirmed ? null
             : now.At - before!.At > PreviewLife ? "The preview has expired. "
             : !before.Covers(now) ? "The effect has changed since the preview. "
@@ -131,7 +134,11 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
     /// <param name="Stake">See <see cref="AnswerFacts.Stake"/>.</param>
     private sealed record Preview(DateTimeOffset At, long? Stake, string Text)
     {
+        /// <summary>False when the stake is only a lower limit.</summary>
+        public bool IsCounted { get; init; }
+
         /// <summary>The figures of a busy topic never stand still, so a tenth more lost or repeated messages is the same effect.</summary>
-        public bool Covers(Preview now) => Stake is { } stake ? now.Stake <= stake + (stake / 10) : now.Text == Text;
+        public bool Covers(Preview now) =>
+            (now.IsCounted || !IsCounted) && (Stake is { } stake ? now.Stake <= stake + (stake / 10) : now.Text == Text);
     }
 }

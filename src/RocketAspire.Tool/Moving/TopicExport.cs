@@ -151,7 +151,11 @@ internal sealed class TopicExport
         {
             var pulled = await pulling;
             if (pulled.Messages.Count == 0)
+            {
                 _call.Note($"{broker} has deleted messages of queue {id} from offset {at} on before the command read them");
+                _call.Session.ExitCode = ToolExit.Unreachable;
+            }
+
             at = pulled.NextBeginOffset;
             // The broker reads the next batch while the caller handles this one.
             if (at < end) pulling = PullAsync(broker, id, at, batch, cancellationToken);

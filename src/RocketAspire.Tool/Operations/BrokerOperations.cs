@@ -33,7 +33,7 @@ internal static class BrokerOperations
         new(Noun, "set", "Changes settings of a running broker.", SetAsync) { Inputs = [Broker, Settings] },
         new(Noun, "writable", "Takes a broker group out of producers' routes, or back in.", WritableAsync) { Inputs = [Broker, Writable] },
         DrainOperation.Instance,
-        new(Noun, "clean", "Deletes expired files of a broker now.", CleanAsync) { Inputs = [What, Brokers] },
+        new(Noun, "clean", "Deletes expired files of a broker now.", CleanAsync) { Inputs = [What, Brokers, Consent.Yes] },
         new(Noun, "producers", "Lists connected producers by group.", ProducersAsync) { Inputs = [Brokers] },
         new(Noun, "stats", "Shows how many messages each topic received and each group consumed.", TopicRates.ReadAsync),
     ];
@@ -180,8 +180,9 @@ internal static class BrokerOperations
             () => AdminCalls.OnEachAsync("not all brokers clean", [.. brokers.Select(static one => one.Address)], address =>
             isLog ? call.Admin.Brokers.DeleteExpiredLogAsync(address, call.Token)
                 : call.Admin.Brokers.CleanExpiredQueuesAsync(address, call.Token)))
-            .Present($"would delete {files}",
-                new AnswerFacts($"the brokers now look for {files}").With("brokers", brokers.Select(static broker => broker.BrokerName)));
+            .Present(new AnswerFacts($"would delete {files}") { Loss = Unread.Unknown },
+                new AnswerFacts($"the brokers now look for {files}").With("brokers", brokers.Select(static broker => broker.BrokerName)))
+            .AskingFirst(call);
     }
 
     private static async Task<IAnswer> ProducersAsync(OperationCall call)

@@ -51,7 +51,10 @@ internal static class GroupOperations
         {
             Inputs = [Group, Topic, Mode, Brokers],
         },
-        new(Noun, "delete", "Deletes a group with its offsets, retries and dead letters.", DeleteAsync) { Inputs = [Group, KeepOffsets] },
+        new(Noun, "delete", "Deletes a group with its offsets, retries and dead letters.", DeleteAsync)
+        {
+            Inputs = [Group, KeepOffsets, Consent.Yes],
+        },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
@@ -205,19 +208,20 @@ internal static class GroupOperations
                 + "and its retries and dead letters are lost";
         var table = new AnswerTable("it has consumed nothing yet", "topic", "broker", "queue", "offset", "notConsumed");
         var change = await GroupOps.DeleteAsync(call, name, withOffsets: !keeps);
-        return new(PreviewAsync, async () =>
+        return new Proposal(PreviewAsync, async () =>
         {
             await change.ApplyAsync();
             return new AnswerFacts($"deleted group {name}").With("group", name);
-        });
+        }).AskingFirst(call);
 
         async Task<IAnswer> PreviewAsync()
         {
             var (backlog, losses) = (await change.PreviewAsync(), new Losses(call));
             var retries = await losses.RetriesAsync(name);
             var letters = await losses.DeadLettersAsync(name);
-            return new AnswerFacts(effect) { Stake = backlog.Sum(static one => one.Skipped) + (keeps ? 0 : retries.Count + letters) }
-                .With("waitingRetries", retries.Shown).With("deadLetters", letters).With("queues",
+            var unread = Unread.SkippedBy(backlog) + (keeps ? default : retries + letters);
+            return new AnswerFacts(effect) { Stake = unread.Count, Loss = keeps ? default : unread }
+                .With("waitingRetries", retries.Shown).With("deadLetters", letters.Count).With("queues",
                     table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped]));
         }
     }

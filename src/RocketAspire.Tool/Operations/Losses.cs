@@ -4,24 +4,35 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Counts what a deletion destroys beside the queues' messages and offsets.</summary>
+/// <summary>Counts the unread messages that a deletion destroys.</summary>
 internal sealed class Losses(OperationContext call)
 {
-    private Task<WaitingCounts>? _waiting;
+    private readonly Lazy<Task<WaitingCounts>> _waiting = new(() => WaitingCounts.ReadAsync(call));
+
+    /// <summary>The backlog of a topic's slowest group, its waiting messages, and the retries of the groups that pop it.</summary>
+    public async Task<Unread> OfTopicAsync(string topic, IEnumerable<string> groups)
+    {
+        var unread = Unread.SkippedBy(await TopicOps.UnreadAsync(call, topic)) + await WaitingAsync(topic);
+        foreach (var group in groups)
+        {
+            string[] retryTopics = [PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
+            var backlog = await OffsetOps.BacklogAsync(call, group, null);
+            unread += Unread.SkippedBy(backlog.Where(one => retryTopics.Contains(one.Queue.Topic))) + await PoppedAsync(group);
+        }
+
+        return unread;
+    }
 
     /// <summary>The delayed messages and open transactions of a topic.</summary>
-    public async Task<(long Count, object? Shown)> WaitingAsync(string topic)
+    public async Task<Unread> WaitingAsync(string topic)
     {
-        var counts = await (_waiting ??= WaitingCounts.ReadAsync(call));
-        return (counts.Of(topic), AtLeast.Of(counts.Of(topic), counts.IsComplete));
+        var counts = await _waiting.Value;
+        return new(counts.Of(topic), !counts.IsComplete);
     }
 
-    public async Task<(long Count, object? Shown)> RetriesAsync(string group)
-    {
-        var (count, shown) = await WaitingAsync(TopicNames.Retry(group));
-        return (count, (await _waiting!).HasPops(group) ? new AtLeast(count) : shown);
-    }
+    public async Task<Unread> RetriesAsync(string group) => await WaitingAsync(TopicNames.Retry(group)) + await PoppedAsync(group);
 
-    public async Task<long> DeadLettersAsync(string group) =>
-        (await TopicOps.QueuesAsync(call, TopicNames.Dlq(group))).Sum(static one => one.Skipped);
+    public async Task<Unread> DeadLettersAsync(string group) => Unread.SkippedBy(await TopicOps.QueuesAsync(call, TopicNames.Dlq(group)));
+
+    private async Task<Unread> PoppedAsync(string group) => (await _waiting.Value).HasPops(group) ? Unread.Unknown : default;
 }

@@ -31,12 +31,15 @@ internal static class OffsetOperations
     public static IReadOnlyList<Operation> Operations { get; } =
     [
         new(Noun, "list", "Lists a group's offset and backlog in each queue.", ListAsync) { Inputs = [Group, OfTopic] },
-        new(Noun, "reset", "Moves a group to a point in time, also while it consumes.", ResetAsync) { Inputs = [Group, Topic, To] },
+        new(Noun, "reset", "Moves a group to a point in time, also while it consumes.", ResetAsync)
+        {
+            Inputs = [Group, Topic, To, Consent.Yes],
+        },
         new(Noun, "set", "Sets a group's offset in one queue, for groups without connected clients.", SetAsync)
         {
-            Inputs = [Group, Topic, Broker, Queue, Offset],
+            Inputs = [Group, Topic, Broker, Queue, Offset, Consent.Yes],
         },
-        new(Noun, "clone", "Copies the offsets of one group to another.", CloneAsync) { Inputs = [Group, Target, OfTopic] },
+        new(Noun, "clone", "Copies the offsets of one group to another.", CloneAsync) { Inputs = [Group, Target, OfTopic, Consent.Yes] },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
@@ -64,7 +67,7 @@ internal static class OffsetOperations
             offsets => new AnswerFacts($"group {group} continues in topic {topic} at these offsets").With(
                 "queues", new AnswerTable("it has no offsets there yet", "broker", "queue", "offset").With(
                     offsets.OrderBy(static one => one.Key.BrokerName, StringComparer.Ordinal).ThenBy(static one => one.Key.QueueId),
-                    static one => [one.Key.BrokerName, one.Key.QueueId, one.Value])));
+                    static one => [one.Key.BrokerName, one.Key.QueueId, one.Value]))).AskingFirst(call);
     }
 
     private static async Task<Proposal> SetAsync(OperationCall call)
@@ -74,7 +77,7 @@ internal static class OffsetOperations
         var offsets = new Dictionary<WireQueue, long> { [new(topic, broker, queue)] = offset };
         return (await OffsetOps.SetAsync(call, topic, group, offsets, movesClients: false)).Present(
             moves => Moves($"would move group {group} in topic {topic}", moves),
-            new AnswerFacts($"group {group} continues at offset {offset} of queue {queue} of {broker}"));
+            new AnswerFacts($"group {group} continues at offset {offset} of queue {queue} of {broker}")).AskingFirst(call);
     }
 
     private static async Task<Proposal> CloneAsync(OperationCall call)
@@ -83,7 +86,7 @@ internal static class OffsetOperations
         if (from == to) throw ToolException.WrongArgument("both groups are the same");
         return (await OffsetOps.CloneAsync(call, from, to, topic)).PresentBoth(
             moves => Moves($"would give group {to} the offsets of group {from}", moves),
-            moves => Moves($"group {to} has the offsets of group {from}", moves));
+            moves => Moves($"group {to} has the offsets of group {from}", moves)).AskingFirst(call);
     }
 
     /// <summary>Lists for each queue how many messages the group receives again and how many it never receives.</summary>
@@ -94,8 +97,11 @@ internal static class OffsetOperations
         foreach (var one in moves)
             table.Add(one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.To, one.Repeated, one.Skipped);
         var (repeated, skipped) = (moves.Sum(static one => one.Repeated), moves.Sum(static one => one.Skipped));
-        return new AnswerFacts($"{headline}: {repeated} messages repeated, {skipped} skipped") { Stake = repeated + skipped }
-            .With("queues", table);
+        return new AnswerFacts($"{headline}: {repeated} messages repeated, {skipped} skipped")
+        {
+            Stake = repeated + skipped,
+            Loss = new(skipped),
+        }.With("queues", table);
     }
 
     private static string CheckTarget(string text)

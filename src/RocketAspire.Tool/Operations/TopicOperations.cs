@@ -45,7 +45,7 @@ internal static class TopicOperations
         {
             Inputs = [Topic, Queues, ReadQueues, WriteQueues, Permission, Attributes, Brokers, Force],
         },
-        new(Noun, "delete", "Deletes a topic with its messages.", DeleteAsync) { Inputs = [Topic] },
+        new(Noun, "delete", "Deletes a topic with its messages.", DeleteAsync) { Inputs = [Topic, Consent.Yes] },
         new(Noun, "clean", "Removes the queue files that deleted topics have left, and lists unused topics.",
             CleanAsync) { Inputs = [Brokers] },
     ];
@@ -185,21 +185,22 @@ internal static class TopicOperations
         var name = call.Need(Topic);
         var change = await TopicOps.DeleteAsync(call, name);
         var masters = await Lookup.AllMastersAsync(call, []);
-        return new(PreviewAsync, async () =>
+        return new Proposal(PreviewAsync, async () =>
         {
             await change.ApplyAsync();
             return new AnswerFacts($"deleted topic {name}").With("topic", name)
                 .With("brokers", masters.Select(static one => one.BrokerName));
-        });
+        }).AskingFirst(call);
 
         async Task<IAnswer> PreviewAsync()
         {
             var (groups, queues) = await change.PreviewAsync();
             var stored = queues.Sum(static one => one.Skipped);
-            var waiting = await new Losses(call).WaitingAsync(name);
+            var losses = new Losses(call);
+            var (waiting, unread) = (await losses.WaitingAsync(name), await losses.OfTopicAsync(name, groups));
             var more = waiting.Count == 0 ? "" : $", and {waiting.Count} that wait for their delay or transaction";
-            return new AnswerFacts($"would delete topic {name} with {stored} messages{more}") { Stake = stored + waiting.Count }
-                .With("groups", groups).With("waitingMessages", waiting.Shown)
+            return new AnswerFacts($"would delete topic {name} with {stored} messages{more}") { Stake = stored + waiting.Count, Loss = unread }
+                .With("groups", groups).With("unreadMessages", unread.Shown).With("waitingMessages", waiting.Shown)
                 .With("queues", LossTable("it has no queues", "lostMessages", queues));
         }
     }

@@ -14,6 +14,9 @@ internal sealed class AnswerFacts(string? headline = null) : IAnswer
     /// <summary>In a preview, the number of messages that the change loses or repeats; null: it concerns no stored message.</summary>
     public long? Stake { get; init; }
 
+    /// <summary>In a preview, the unread messages that the change destroys or skips.</summary>
+    public Unread Loss { get; init; }
+
     public IReadOnlyList<KeyValuePair<string, object?>> Values => _values;
 
     /// <param name="name">As JSON has it, such as <c>lastUpdate</c>.</param>

@@ -112,7 +112,8 @@ internal sealed partial class CommandRunner(Executables programs, Transcript tra
 
     private RunningProgram Start(Step step, string folder)
     {
-        var text = step.Text.Replace("<message-id>", _messageId, StringComparison.Ordinal);
+        var line = programs == Executables.Today ? Difference.Upgraded(step.Text) : step.Text;
+        var text = line.Replace("<message-id>", _messageId, StringComparison.Ordinal);
         var words = Word().Matches(WithPorts(text)).Select(static word => word.Value.Trim('\'')).ToList();
         var variables = words.TakeWhile(static word => word.Contains('=', StringComparison.Ordinal)).ToList();
         var input = words.IndexOf("<<<");

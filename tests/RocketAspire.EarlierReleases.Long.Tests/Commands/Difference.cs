@@ -40,6 +40,13 @@ internal static partial class Difference
         ("3 files, 7 errors, 7 warnings", "3 files, 6 errors, 8 warnings"),
     ];
 
+    /// <summary>Parts of recorded commands, and the switch that the upgrade to 0.6.0 adds to them.</summary>
+    private static readonly (string Part, string Switch)[] NewSwitches =
+    [
+        ("offset reset workers Orders --to end", "--yes"), ("offset clone workers", "--yes"), ("group delete copies", "--yes"),
+        ("broker clean queues", "--yes"), ("--proxies 127.0.0.2", "--external-auth"),
+    ];
+
     /// <summary>Lines of the recordings, and what the same release says on Windows.</summary>
     private static readonly Dictionary<string, string> OnWindows = new(StringComparer.Ordinal)
     {
@@ -50,6 +57,10 @@ internal static partial class Difference
             "! --data-path taken: can't be used: Cannot create '<folder>/taken' because a file or directory with the same name "
             + "already exists.",
     };
+
+    /// <summary>A recorded command after the steps of the upgrade.</summary>
+    public static string Upgraded(string command) => string.Join(' ', NewSwitches
+        .Where(one => command.Contains(one.Part, StringComparison.Ordinal)).Select(static one => one.Switch).Prepend(command));
 
     /// <summary>The lines of a recording that later releases are compared with.</summary>
     public static IReadOnlyList<string> Promised(Step command, IReadOnlyList<string> said) => command.Remark switch

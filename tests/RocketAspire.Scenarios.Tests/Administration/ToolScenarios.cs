@@ -27,9 +27,9 @@ internal static class ToolScenarios
             await scenario.Admin.Groups.SetOffsetAsync(scenario.Broker, topic, queue, group, 0, scenario.Ct);
         var effect = await RunAsync(scenario, "offset", "reset", group, topic, "--to", "end", "--dry-run");
         Assert.Equal(1, effect.GetProperty("queues").EnumerateArray().Sum(static queue => queue.GetProperty("skipped").GetInt32()));
-        await RunAsync(scenario, "offset", "reset", group, topic, "--to", "end");
+        await RunAsync(scenario, "offset", "reset", group, topic, "--to", "end", "--yes");
         Assert.Equal(0, (await RunAsync(scenario, "group", "show", group)).GetProperty("backlog").GetInt32());
-        await RunAsync(scenario, "topic", "delete", topic);
+        await RunAsync(scenario, "topic", "delete", topic, "--yes");
         Assert.DoesNotContain(topic, Names(await RunAsync(scenario, "topic", "list"), "topic"));
     }
 
@@ -80,7 +80,7 @@ internal static class ToolScenarios
         [
             "--name-servers", string.Join(';', scenario.Cluster.Options.NameServers), "--timeout", "60", "--output", "json",
             .. account is null ? [] : (string[])["--access-key", account.AccessKey, "--secret-key", account.SecretKey],
-            .. scenario.Cluster.Options.Tls is null ? [] : (string[])["--tls"],
+            .. scenario.Cluster.Options.Tls is null ? [] : (string[])["--trust-any"],
         ];
         Assert.True(await ToolCommand.RunAsync([.. args, .. connection], host) == 0, errors.ToString());
         return JsonDocument.Parse(output.ToString()).RootElement;

@@ -108,7 +108,7 @@ public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClu
         await Server.WaitForDelayedAsync(topic, delayed, cancellationToken: Ct);
         Assert.Contains($"{delayed} messages of topic {topic} that wait", (await clusters.ShopAsync("message", "export", topic))
             .Errors, StringComparison.Ordinal);
-        string[] prune = ["apply", "--prune", "--prefix", prefix, "-o", "json"];
+        string[] prune = ["apply", "--prune", "--yes", "--prefix", prefix, "-o", "json"];
 
         var preview = await clusters.WithFileAsync("{topics: [], groups: []}", clusters.Shop, [.. prune, "--dry-run"]);
 

@@ -104,7 +104,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
             host => host with { Stop = stop.Token, IsOutputClosed = () => ++lines == 60 && Interrupt(stop) },
             "message", "export", "Again", "--rate", "100000", "-n", Server.ConnectionString);
         Assert.Equal(130, stopped.ExitCode);
-        await clusters.ShopAsync("topic", "delete", "Again");
+        await clusters.ShopAsync("topic", "delete", "Again", "--yes");
         await FillAsync(random, "Again");
 
         (await ToolRun.OfAsync(Server, ["message", "export", "Again", .. AdviceOf(stopped)])).Failed(2, "other messages than before");

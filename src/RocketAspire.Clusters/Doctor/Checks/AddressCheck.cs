@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 
@@ -60,7 +61,9 @@ internal static class AddressCheck
     }
 
     private static DoctorFinding Fail(string name, string address, string why, bool isListening, string whenItRuns) =>
-        DoctorFinding.Fail(
+        TlsTrust.IsRefusal(why)
+        ? DoctorFinding.Fail(Name, $"{name} is not trusted: {TlsTrust.WithoutAdvice(why)}", TlsTrust.Advice)
+        : DoctorFinding.Fail(
             Name,
             $"{name} doesn't answer at {address}: {why}",
             isListening

@@ -1,0 +1,31 @@
+using RocketAspire.Operations;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Operations;
+
+/// <summary>Asks the user before a change destroys or skips unread messages. An assistant confirms each change anyway.</summary>
+internal static class Consent
+{
+    public static Input<bool> Yes { get; } =
+        Inputs.Flag("yes", "don't ask before unread messages are deleted or skipped") with { IsLocal = true };
+
+    /// <summary>Makes the change depend on the <see cref="AnswerFacts.Loss"/> of its preview. Its operation needs <see cref="Yes"/>.</summary>
+    public static Proposal AskingFirst(this Proposal proposal, OperationCall call) => proposal with
+    {
+        ApplyAsync = async () =>
+        {
+            if (call.Host is { } host && !call.Get(Yes)) await DemandAsync(call, host, (AnswerFacts)await proposal.PreviewAsync());
+            return await proposal.ApplyAsync();
+        },
+    };
+
+    private static async Task DemandAsync(OperationCall call, ToolHost host, AnswerFacts preview)
+    {
+        if (preview.Loss.IsNone) return;
+        var loss = $"consumers of {call.Session.Name} would lose {preview.Loss}";
+        // A pipe may hold the command's own input, and nobody would read the question.
+        var mayAsk = host.IsTerminal && !host.IsInputRedirected;
+        if (mayAsk && await host.ConfirmAsync($"{preview.Headline}\nThe {loss}. Continue?".ReplaceLineEndings(), call.Token)) return;
+        throw new ToolException(ToolExit.Failed, $"nothing was changed, because {loss}; look with --dry-run, or accept that with --yes");
+    }
+}

@@ -1,0 +1,29 @@
+using RocketAspire.Client;
+using RocketAspire.Console.Messages;
+using RocketAspire.Operations;
+using RocketAspire.Testing;
+
+namespace RocketAspire.Console.Tests;
+
+public sealed class UnacknowledgedSendTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_send_and_a_resend_fail_on_a_master_without_its_slave()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
+        await server.CreateTopicAsync("Orders", queues: 1, cancellationToken: Ct);
+        await using var console = await ConsoleServices.StartAsync(server.ConnectionString);
+        var message = new RocketMQMessage("Orders", "x"u8.ToArray());
+        await console.Actions.SendAsync(message);
+        var record = await MessageFinder.ReadQueueAsync(console.Gateway.Context, server.Broker.Address, ("Orders", 0), 0, 1).FirstAsync(Ct);
+        var messages = new MessageActions(console.Actions, console.Gateway, new(TimeProvider.System));
+        await server.Brokers[1].StopAsync();
+
+        var send = await Assert.ThrowsAsync<OperationException>(() => console.Actions.SendAsync(message));
+        var resend = await Assert.ThrowsAsync<OperationException>(() => messages.ResendAsync(record, ResendTarget.Topic, again: false, Ct));
+
+        Assert.All([send, resend], static failure => Assert.Equal(Refusals.NotAcknowledged, failure.Refusal));
+    }
+}
