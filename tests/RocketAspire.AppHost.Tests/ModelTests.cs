@@ -22,8 +22,8 @@ public sealed class ModelTests
     public async Task Only_the_forwarded_console_of_a_codespace_is_told_that_something_else_protects_it(bool isCodespace)
     {
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
-            [$"--CODESPACES={isCodespace}", "--CODESPACE_NAME=shop", "--GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN=example.com"],
-            TestContext.Current.CancellationToken);
+            ["--console=true"], TestContext.Current.CancellationToken);
+        builder.Configuration["CODESPACES"] = $"{isCodespace}";
         var console = builder.Resources.Single(static resource => resource.Name == "rocketmq-console");
 
         List<object> args = [];

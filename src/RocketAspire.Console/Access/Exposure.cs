@@ -6,7 +6,7 @@ namespace RocketAspire.Console.Access;
 internal static class Exposure
 {
     /// <summary>Returns the first address beyond this machine at which the server would listen; null when there is none.</summary>
-    /// <param name="urls">The value of <c>--urls</c> or ASPNETCORE_URLS. It wins over HTTP_PORTS, but Kestrel's endpoints win over it.</param>
+    /// <param name="urls"><c>--urls</c> or ASPNETCORE_URLS. It wins over HTTP_PORTS, but Kestrel's endpoints win over it.</param>
     public static string? FindUrl(string urls, IConfiguration configuration) => configuration.GetSection("Kestrel:Endpoints").GetChildren()
         .Select(static endpoint => endpoint["Url"]).OfType<string>()
         .Concat(urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))

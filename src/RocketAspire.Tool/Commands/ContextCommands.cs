@@ -51,7 +51,7 @@ internal static class ContextCommands
     private static Command Add(ToolHost host, ContextFile file, ConnectionOptions connection)
     {
         var name = new Argument<string>("name") { Description = "A name for the cluster" };
-        var command = new Command("add", "Saves a cluster under a name, or replaces it; only context use makes it the current one") { name };
+        var command = new Command("add", "Saves a cluster under a name, or replaces it; only context use makes it current") { name };
         connection.AddTo(command);
         command.SetAction(line =>
         {

@@ -104,11 +104,12 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, b
         var (port, data) = (ConsoleProcess.UsualPort + portOffset, folder.IsKept ? Path.Combine(folder.Path, "console") : "off");
         // The nodes of a local cluster make their own certificates.
         var trust = "--trust-any=" + (options.Tls is null ? "false" : "true");
+        var url = $"--urls=http://{RocketMQSettings.Loopback}:{port}";
         try
         {
             return PortCheck.OptionalPortTaken(RocketMQSettings.Loopback, port, "console", "web console") is { } taken
                 ? throw new ToolException(ToolExit.Failed, taken)
-                : ConsoleProcess.Start(options, [$"--urls=http://{RocketMQSettings.Loopback}:{port}", "--data=" + data, trust], host.Errors);
+                : ConsoleProcess.Start(options, [url, "--data=" + data, trust], host.Errors);
         }
         catch (ToolException e)
         {

@@ -9,7 +9,7 @@ internal static class Consent
     public static Input<bool> Yes { get; } =
         Inputs.Flag("yes", "don't ask before unread messages are deleted or skipped") with { IsLocal = true };
 
-    /// <summary>Makes the change depend on the <see cref="AnswerFacts.Loss"/> of its preview. Its operation needs <see cref="Yes"/>.</summary>
+    /// <summary>Asks about the <see cref="AnswerFacts.Loss"/> of its preview. Its operation needs <see cref="Yes"/>.</summary>
     public static Proposal AskingFirst(this Proposal proposal, OperationCall call) => proposal with
     {
         ApplyAsync = async () =>

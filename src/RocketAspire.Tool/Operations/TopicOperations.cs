@@ -199,7 +199,8 @@ internal static class TopicOperations
             var losses = new Losses(call);
             var (waiting, unread) = (await losses.WaitingAsync(name), await losses.OfTopicAsync(name, groups));
             var more = waiting.Count == 0 ? "" : $", and {waiting.Count} that wait for their delay or transaction";
-            return new AnswerFacts($"would delete topic {name} with {stored} messages{more}") { Stake = stored + waiting.Count, Loss = unread }
+            var headline = $"would delete topic {name} with {stored} messages{more}";
+            return new AnswerFacts(headline) { Stake = stored + waiting.Count, Loss = unread }
                 .With("groups", groups).With("unreadMessages", unread.Shown).With("waitingMessages", waiting.Shown)
                 .With("queues", LossTable("it has no queues", "lostMessages", queues));
         }
