@@ -63,7 +63,7 @@ internal sealed class ClusterStart
         eventing.Subscribe<ResourceReadyEvent>(start.OnReadyAsync);
     }
 
-    /// <summary>A cluster that is published starts nothing. It only checks its settings and connects its services.</summary>
+    /// <summary>A cluster that is published starts nothing. It only checks its settings.</summary>
     public static void AttachForPublishing(IResourceBuilder<RocketMQClusterResource> builder)
     {
         var (app, cluster) = (builder.ApplicationBuilder, builder.Resource);
@@ -72,7 +72,6 @@ internal sealed class ClusterStart
             cluster.Notices.Start(cluster, e.Services);
             HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses: false, cluster.Notices.Warn);
             ClusterBuilder.Of(cluster).CheckSettings();
-            ServiceConnections.Adapt(app, cluster);
             ProxyClients.WarnOfMissingProxy(app, cluster);
             return Task.CompletedTask;
         });

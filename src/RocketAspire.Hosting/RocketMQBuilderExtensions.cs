@@ -197,7 +197,9 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>Makes the brokers and the proxy require an account. By default they accept every client.</summary>
+    /// <summary>
+    /// Makes the brokers and the proxy require an account. By default only a published cluster that other machines reach does.
+    /// </summary>
     /// <remarks>
     /// <c>WithReference</c> gives each service its own account, whose secret is a generated parameter. The service may send to the topics
     /// and consume as the groups that it references. A reference to the cluster allows all topics and groups.

@@ -41,6 +41,17 @@ public static class RocketMQPublishingExtensions
     }
 
     /// <summary>
+    /// Publishes a cluster that serves every client that reaches it. By default a new cluster that other machines reach demands accounts,
+    /// and a published one keeps those that it has. <c>--accounts</c> overrides this call, which has no effect on local runs.
+    /// </summary>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> PublishWithoutAccounts(this IResourceBuilder<RocketMQClusterResource> builder)
+    {
+        ClusterPublisher.Of(builder).Choices.Add(nameof(PublishWithoutAccounts), (ClusterOptions.Accounts, "false"));
+        return builder;
+    }
+
+    /// <summary>
     /// Pins the Apache RocketMQ release that is published, and that <c>RunAsContainer</c> starts unless it names a tag. By default a
     /// cluster that is already published keeps its release, and a new one gets that of the default image.
     /// </summary>

@@ -10,6 +10,7 @@ internal static class AccountRules
 
     private static readonly string[] Permissions = ["PUB", "SUB", "PUB|SUB", "SUB|PUB", "DENY"];
     private static readonly string[] Actions = ["Pub", "Sub", "Create", "Update", "Delete", "Get", "List", "All"];
+    private static readonly string[] ActionsOfVersion1 = ["Pub", "Sub"];
     private static readonly string[] Types = ["Topic", "Group", "Cluster", "Namespace"];
 
     /// <exception cref="OperationException">Brokers with ACL 1.0 would refuse the account.</exception>
@@ -41,6 +42,28 @@ internal static class AccountRules
             throw Wrong(action, $"allowed are {string.Join(", ", Actions)}");
         if (rule.SourceIps.FirstOrDefault(static one => !System.Net.IPAddress.TryParse(one.Split('/')[0], out _)) is { } source)
             throw Wrong(source, "write an address such as 10.0.0.1, or a network such as 10.0.0.0/24");
+    }
+
+    /// <summary>Returns the rule as ACL 1.0 stores it, which knows only the actions Pub and Sub.</summary>
+    /// <exception cref="OperationException">ACL 1.0 can't express it.</exception>
+    public static PolicyEntryInfo AsVersion1(PolicyEntryInfo rule) =>
+        rule.Resource!.Split(':', 2) is [("Topic" or "Group") and var type, var name] && (name == "*" || !name.EndsWith('*'))
+            && rule.SourceIps is []
+            ? RuleOf(type, name, PermissionOf(rule))
+            : throw Wrong(rule.Resource, "ACL 1.0 has rules only for whole names of topics and groups, from all addresses");
+
+    /// <param name="permission">As ACL 1.0 writes it.</param>
+    public static PolicyEntryInfo RuleOf(string type, string name, string? permission)
+    {
+        var actions = Array.FindAll(ActionsOfVersion1, action => permission?.Contains(action, StringComparison.OrdinalIgnoreCase) == true);
+        return actions.Length > 0 ? new($"{type}:{name}", actions, [], AclInfo.Allow) : new($"{type}:{name}", ["All"], [], AclInfo.Deny);
+    }
+
+    /// <summary>As ACL 1.0 writes it.</summary>
+    public static string PermissionOf(PolicyEntryInfo rule)
+    {
+        var actions = Array.FindAll(ActionsOfVersion1, action => rule.Actions.Contains(action) || rule.Actions.Contains("All"));
+        return rule.Decision == AclInfo.Deny || actions.Length == 0 ? "DENY" : string.Join('|', actions).ToUpperInvariant();
     }
 
     public static bool AreSame(PolicyEntryInfo one, PolicyEntryInfo other) =>

@@ -40,7 +40,7 @@ namespace RocketAspire.Docs.Tests
 
         public static void Publish(IResourceBuilder<RocketMQClusterResource> rocketmq)
         {
-            rocketmq.WithRelease("5.3.3").PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
+            rocketmq.WithRelease("5.5.0").PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
         }
 
         public static void Adopt(IDistributedApplicationBuilder builder)
@@ -60,7 +60,7 @@ namespace RocketAspire.Docs.Tests
 
             rocketmq.WithDLedger("broker-c", nodes: 3).PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2", "10.0.0.3");
 
-            rocketmq.WithRelease("5.3.3")
+            rocketmq.WithRelease("5.5.0")
                 .PublishOnHost("broker-a-s", "10.0.0.2")
                 .PublishWithResources(heap: "-Xms4g -Xmx4g", brokerCpus: 4);
 

@@ -7,11 +7,7 @@ internal static class ProductionSnippets
 {
     public static void Describe(IDistributedApplicationBuilder builder)
     {
-        var rocketmq = builder.AddRocketMQ("rocketmq")
-            .WithNameServers(3)
-            .WithController("broker-a", nodes: 3)
-            .WithRelease("5.3.3")
-            .WithAuthentication();
+        var rocketmq = builder.AddRocketMQ("rocketmq").WithTopology("2m-2s-sync").WithRelease("5.5.0");
         var orders = rocketmq.AddTopic("orders", "Orders");
         rocketmq.AddConsumerGroup("parcels").WithSubscription(orders);
         builder.AddProject<Projects.Shop>("shop").WithReference(rocketmq).WaitFor(rocketmq);
@@ -37,7 +33,6 @@ internal static class ProductionSnippets
         builder.AddKubernetesEnvironment("env").WithHelm(helm => helm.WithNamespace($"shop-{stage}"));
 #pragma warning disable ASPIRECOMPUTE003
         builder.AddContainerRegistry("registry", "registry.example.com", "shop");
-        rocketmq.WithAuthentication();
     }
 #endif
 }

@@ -85,7 +85,7 @@ public sealed class RecoveryJourney
     {
         await site.LoseAsync(host);
         await site.InstallAsync();
-        Assert.Contains("may be missing: messages that the lost broker-b has acknowledged alone", await user.RecoverAsync(host));
+        Assert.DoesNotContain("has acknowledged alone", await user.RecoverAsync(host));
         Assert.DoesNotContain("rebuild", await user.RecoverAsync(host));
     }
 

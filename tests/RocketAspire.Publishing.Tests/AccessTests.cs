@@ -20,7 +20,7 @@ public sealed class AccessTests : IDisposable
     [MemberData(nameof(Targets))]
     public void Secrets_stand_only_in_private_environment_files(string target)
     {
-        foreach (var tag in (string[])["5.3.3", "4.9.8"])
+        foreach (var tag in (string[])["5.5.0", "4.9.8"])
         {
             Assert.DoesNotContain(Secret, Publish(tag, $"{target} --image-tag {tag}", Protect), StringComparison.Ordinal);
             AssertOnlyInEnvironmentFiles(tag);

@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing.Records;
@@ -20,7 +21,7 @@ public sealed class DefectWarningTests : IDisposable
     [Theory]
     [InlineData("compose", "dledger", "5.5.0", true)]
     [InlineData("compose", "2m-2s-sync", null, true)]
-    [InlineData("kubernetes", "controller", null, true)]
+    [InlineData("kubernetes", "controller", "5.5.0", true)]
     [InlineData("hosts", "2m-2s-async", null, true)]
     [InlineData("hosts", "2m-2s-sync", "5.5.1", false)]
     [InlineData("compose", "2m-2s-sync", "5.3.3", false)]
@@ -56,6 +57,37 @@ public sealed class DefectWarningTests : IDisposable
 
         Assert.Contains(NoOffsets, publisher.Publish(PlanPublisher.Usual, "offsets-repair=false"));
         Assert.Equal(files, Published.Files(_folder["out"]));
+    }
+
+    [Theory]
+    [InlineData("true", true)]
+    [InlineData("false", false)]
+    [InlineData(null, true)]
+    public void An_upgrade_to_5_5_0_gets_the_repair_unless_an_earlier_publish_has_turned_it_off(string? choice, bool isRepaired)
+    {
+        var publisher = new PlanPublisher(_folder["out"], "hosts");
+        publisher.Publish(PlanPublisher.Usual, choice is null ? ["image-tag=4.9.7"] : ["image-tag=4.9.7", "offsets-repair=" + choice]);
+
+        publisher.Publish(PlanPublisher.Usual, "image-tag=5.5.0");
+
+        Assert.Equal(isRepaired, HasRepair());
+    }
+
+    [Theory]
+    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    public void A_new_group_with_controllers_needs_a_named_release(string kind)
+    {
+        var publisher = new PlanPublisher(_folder["out"], kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
+        var pairs = PlanPublisher.Usual with { NameServers = 3 };
+        var elected = pairs with { Groups = [.. pairs.Groups, new ControllerGroup("broker-c", 3)] };
+        var refusal = Assert.Throws<RocketMQSettingException>(() => publisher.Publish(elected));
+        Assert.Matches("broker-c .*--image-tag: on 5.5.0, .* can lose acknowledged messages; 5.3.3 keeps them", refusal.Message);
+
+        publisher.Publish(pairs, "image-tag=5.5.0");
+        Assert.Equal(refusal.Message, publisher.Refusal(elected));
+        publisher.Publish(elected, "image-tag=5.5.0");
+
+        Assert.Contains("nothing changes", publisher.Publish(elected));
     }
 
     [Theory]
@@ -151,7 +183,8 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("controller", "-Xmx512m", false)]
     public void DLedger_with_a_small_heap_is_published_with_a_warning(string topology, string heap, bool warns)
     {
-        var summary = new PlanPublisher(_folder["out"], "compose").Publish(ClusterPlan.Named(topology, "c")!, "heap=" + heap);
+        var summary = new PlanPublisher(_folder["out"], "compose")
+            .Publish(ClusterPlan.Named(topology, "c")!, "heap=" + heap, "image-tag=5.5.0");
 
         Assert.Equal(warns, summary.Contains("raise --heap", StringComparison.Ordinal));
     }

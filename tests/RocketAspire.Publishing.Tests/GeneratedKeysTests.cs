@@ -173,6 +173,8 @@ public sealed class GeneratedKeysTests : IDisposable
         foreach (var name in ClusterPlan.Names.Where(name => name != "controller" || release.HasPop))
         {
             var plan = ClusterPlan.Named(name, "c")! with { Access = new("secret-of-nodes", []), GetsTopicsLater = true };
+            if (name == "2m-2s-sync" && release.HasPop)
+                plan = plan with { Settings = [new("broker-a", "enableAutoInSyncReplicas", "true")] };
             var containers = new ContainerPlacement("127.0.0.1", "0.0.0.0", static _ => "", 0, false) { ImageRelease = release };
             yield return TopologyPlanner.Place(plan, containers, out _)!;
             yield return TopologyPlanner.Place(plan, new ApachePlacement(release, "127.0.0.1", 0, "/data"), out _)!;

@@ -21,6 +21,7 @@ public sealed class NothingIgnoredTests : IDisposable
         ["hosts"] = "10.0.0.3,10.0.0.4",
         ["node-hosts"] = "broker-a=10.0.0.2",
         ["replace-host"] = "10.0.0.9=10.0.0.2",
+        ["accounts"] = "true",
         ["drained"] = "broker-x",
         ["compose-project"] = "shop",
         ["kubernetes-namespace"] = "staging",
@@ -51,7 +52,7 @@ public sealed class NothingIgnoredTests : IDisposable
         ["WithMasterSlave"] = static one => one.WithMasterSlave(3, 1, Replication.Sync),
         ["WithMasterSlaveGroup"] = static one => one.WithMasterSlaveGroup("own", 2, Replication.Sync),
         ["WithDLedger"] = static one => one.WithDLedger("raft", 3),
-        ["WithController"] = static one => one.WithController("led", 3),
+        ["WithController"] = static one => one.WithController("led", 3).WithRelease("5.5.0"),
         ["WithBrokerSetting"] = static one => one.WithBrokerSetting("fileReservedTime", "7"),
         ["WithHostPort"] = static one => one.WithHostPort("broker-a", 20911).WithHostPort("broker-a-s", 20911),
         ["WithAuthentication"] = static one => one.WithAuthentication(),
@@ -77,7 +78,7 @@ public sealed class NothingIgnoredTests : IDisposable
     private static readonly string[] Elsewhere =
     [
         "publish", "output-path", "topics", "PublishAs", "WithTopicsFile", "GetTopic", "GetConsumerGroup", "WithSample", "AsExisting",
-        "RunAsExisting", "PublishAsExisting", "WithExistingProxy", "WithExistingTls", "WithoutDeployment",
+        "RunAsExisting", "PublishAsExisting", "WithExistingProxy", "WithExistingTls", "WithoutDeployment", "PublishWithoutAccounts",
     ];
 
     private readonly TemporaryFolder _folder = new();

@@ -34,7 +34,7 @@ public sealed class ApiServerTests : IDisposable
         var record = FormerFolder.Open(_folder["out"]).Record!;
         await AnnounceRunningAsync(nodes, record);
 
-        await ToolRun.OfAsync("publish", "kubernetes", "--output-path", _folder["out"], "--image-tag", "5.3.3");
+        await ToolRun.OfAsync("publish", "kubernetes", "--output-path", _folder["out"], "--image-tag", "5.3.3", "--accounts", "false");
         (await ToolRun.OfAsync("restart", _folder["out"], "--with", with)).Failed(1, "run kubectl apply");
         await PublishAsync("--claim-size", "50Gi", "--broker-cpus", "3", "--heap", "-Xmx3g");
         await Eventually.TrueAsync("the controller to see the change", async () =>

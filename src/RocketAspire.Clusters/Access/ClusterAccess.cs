@@ -14,6 +14,9 @@ internal sealed record ClusterAccess(string NodesSecret, ImmutableArray<Declared
     public const string ServicePrefix = "service-";
     public const string Administrator = "administrator";
 
+    /// <summary>The account of clients that have none of their own, such as a test.</summary>
+    public const string Application = "application";
+
     private const int ShortestSecret = 8;
     private const string SecretSigns = "+-./:=@_~";
 
@@ -61,5 +64,6 @@ internal sealed record ClusterAccess(string NodesSecret, ImmutableArray<Declared
         (user.StartsWith(NodesPrefix, StringComparison.Ordinal) || user.StartsWith(ServicePrefix, StringComparison.Ordinal))
         && user != Nodes.AccessKey && !Accounts.Any(account => account.Name == user);
 
+    /// <summary>The generated text would show the secret.</summary>
     public override string ToString() => string.Join(", ", Accounts);
 }

@@ -72,6 +72,9 @@ internal static class ClusterOptions
         new OptionType<ImmutableDictionary<string, string>?>("OLD=NEW[,…]", static given => HostAddresses.ParseReplacements(given)),
         "Gives the nodes of a lost host another address; rocketmq recover then rebuilds them there", InPublish);
 
+    public static readonly ClusterOption<bool?> Accounts = Add("accounts", TrueOrFalse,
+        "Whether a published cluster demands accounts (default: true if other machines reach it, or as in the last publish)", InPublish);
+
     public static readonly ClusterOption<string[]?> Drained = Add("drained",
         Text("GROUP[,…]", "names of broker groups separated by commas", static text => text.Split(',').All(static one => one.Trim() != ""))
             .As(static text => (string[]?)text!.Split(',', StringSplitOptions.TrimEntries)),
@@ -80,7 +83,7 @@ internal static class ClusterOptions
     public static readonly ClusterOption<string?> ComposeProject = Add("compose-project",
         Text("NAME", "lower-case letters, digits, - and _", static text => text is [not ('-' or '_'), ..]
             && text.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_')),
-        "The project of a published Compose file, which names its volumes (default: the name of its folder)", InPublish);
+        "The project of a published Compose file, which names its volumes (default: the name of its first folder)", InPublish);
 
     public static readonly ClusterOption<string?> KubernetesNamespace = Add("kubernetes-namespace",
         Text("NAME", "up to 63 lower-case letters and digits, with - between them", static text => text.Length is > 0 and <= 63
@@ -142,7 +145,7 @@ internal static class ClusterOptions
         InPublish, byDefault: RocketMQImages.DefaultHeap);
 
     public static readonly ClusterOption<bool?> OffsetsRepair = Add("offsets-repair", TrueOrFalse,
-        "Makes the replicas of Apache's 5.5.0 copy consumer offsets (default: true, or as in the last publish)", InPublish);
+        "Makes the replicas of Apache's 5.5.0 copy consumer offsets (default: true, unless a publish has turned it off)", InPublish);
 
     public static readonly ClusterOption<string?> ContainerEngine = Add("container-engine", OneOf(["docker", "podman"]),
         "The program that runs containers (default: the first that answers)");

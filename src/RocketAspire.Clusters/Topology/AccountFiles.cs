@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -32,19 +33,30 @@ internal static class AccountFiles
         var text = new StringBuilder("accounts:\n");
         foreach (var account in accounts.Prepend(new(nodes.AccessKey, nodes.SecretKey, "") { IsAdministrator = true }))
         {
-            var usesAll = account.IsAdministrator || account.UsesAll;
+            var rules = RulesOf(account);
             text.Append("  - accessKey: " + account.Name + "\n    secretKey: \"" + account.Secret + "\"\n")
                 .Append(account.IsAdministrator ? "    admin: true\n" : "    admin: false\n")
-                .Append(usesAll ? "    defaultTopicPerm: PUB|SUB\n" : "    defaultTopicPerm: DENY\n")
-                .Append(usesAll ? "    defaultGroupPerm: SUB\n" : "    defaultGroupPerm: DENY\n");
-            if (usesAll) continue;
-            List("topicPerms", account.Topics.Select(static t => $"{t.Topic}={(t.Sends ? t.Reads ? "PUB|SUB" : "PUB" : "SUB")}"));
-            if (!account.Groups.IsEmpty) List("groupPerms", account.AllowedGroups.Select(static group => group + "=SUB"));
+                .Append("    defaultTopicPerm: " + rules.GetValueOrDefault("Topic:*", "DENY") + "\n")
+                .Append("    defaultGroupPerm: " + rules.GetValueOrDefault("Group:*", "DENY") + "\n");
+            List("topicPerms", "Topic:", rules);
+            List("groupPerms", "Group:", rules);
         }
 
         return text.ToString();
 
-        void List(string key, IEnumerable<string> entries) =>
-            text.Append("    " + key + ":\n").AppendJoin("", entries.Select(static entry => $"      - \"{entry}\"\n"));
+        void List(string key, string type, Dictionary<string, string> rules)
+        {
+            var named = rules.Where(rule => rule.Key.StartsWith(type, StringComparison.Ordinal) && rule.Key != type + "*").ToList();
+            if (named.Count > 0) text.Append("    " + key + ":\n");
+            foreach (var (resource, permission) in named) text.Append("      - \"" + resource[type.Length..] + "=" + permission + "\"\n");
+        }
+    }
+
+    /// <summary>The permission for each resource. ACL 1.0 needs none for the retry topics of pops.</summary>
+    private static Dictionary<string, string> RulesOf(DeclaredAccount account)
+    {
+        var policies = account.IsAdministrator ? (account with { IsAdministrator = false, UsesAll = true, Listed = null }).Policies
+            : account.Policies.ExceptBy(account.PopRetryGroups.Select(static group => "Group:" + group), static one => one.Resource);
+        return policies.ToDictionary(static one => one.Resource!, AccountRules.PermissionOf);
     }
 }

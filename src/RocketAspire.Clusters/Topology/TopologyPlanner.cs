@@ -126,7 +126,8 @@ public sealed class TopologyPlanner
             });
         }
         refused = [.. Unknown(nodes)];
-        ImmutableArray<BrokerNode> brokers = [.. nodes.Select(Override).Select(WithSlaveTimeout).Select(WithUserStores)];
+        ImmutableArray<BrokerNode> brokers =
+            [.. nodes.Select(Override).Select(WithSecondCopy).Select(WithSlaveTimeout).Select(WithUserStores)];
         var wantsLiteTopics = _plan.GetsTopicsLater || _plan.Topics.Any(static topic => topic.IsLite);
         return wantsLiteTopics && BrokerAbilities.NeedLiteSettings(_placement, brokers) ? [.. brokers.Select(WithLiteSettings)] : brokers;
     }
@@ -147,16 +148,13 @@ public sealed class TopologyPlanner
         return nodes;
     }
 
-    /// <summary>Leaves out what has no effect: a slave waits for no replica, and an asynchronous master has no inSyncReplicas.</summary>
+    /// <summary>Leaves out what has no effect: a slave waits for no replica.</summary>
     private static IEnumerable<KeyValuePair<string, string>> Roles(MasterSlaveGroup group, bool isSlave)
     {
         var sync = group.Replication == Replication.Sync;
         yield return BrokerConf.BrokerRole.With(isSlave ? BrokerRole.Slave : sync ? BrokerRole.SyncMaster : BrokerRole.AsyncMaster);
         yield return BrokerConf.FlushDiskType.With(sync && !isSlave ? FlushDiskType.SyncFlush : FlushDiskType.AsyncFlush);
-        if (isSlave || group.Slaves == 0) yield break;
-        yield return BrokerConf.TotalReplicas.With(1 + group.Slaves);
-        // From 5.0 on SYNC_MASTER alone doesn't make a master wait for a slave.
-        if (sync) yield return BrokerConf.InSyncReplicas.With(2);
+        if (!isSlave && group.Slaves > 0) yield return BrokerConf.TotalReplicas.With(1 + group.Slaves);
     }
 
     /// <param name="group">Nodes that are alike.</param>
@@ -295,6 +293,15 @@ public sealed class TopologyPlanner
                 pairs.RemoveAll(p => p.Key == BrokerConf.StorePathCommitLog.Name);
         }
         return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+    }
+
+    /// <summary>From 5.0 on, the role alone doesn't make a master wait. The user's settings can change that role.</summary>
+    private BrokerNode WithSecondCopy(BrokerNode node)
+    {
+        var key = BrokerConf.InSyncReplicas;
+        var hasSlave = node.Settings.Get(BrokerConf.TotalReplicas) > 1;
+        if (!node.IsSynchronousMaster || !hasSlave || node.Conf.Get(key.Name) is not null || !IsRead(key)) return node;
+        return new BrokerNode(node.Name, node.Host, node.Conf.With(key.Name, "2")) { LeaderPort = node.LeaderPort, Disk = node.Disk };
     }
 
     /// <summary>It follows the user's settings, which can change a role. Publishing adds it with its other settings.</summary>

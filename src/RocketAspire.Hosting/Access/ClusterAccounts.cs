@@ -4,6 +4,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Connections;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Access;
@@ -11,9 +12,6 @@ namespace RocketAspire.Hosting.Access;
 /// <summary>The accounts of a cluster with authentication. The secret of each is a parameter with a generated default.</summary>
 internal sealed class ClusterAccounts
 {
-    /// <summary>The account in the connection strings that no service gets by a reference, such as those of a test.</summary>
-    private const string Application = "application";
-
     private const int LongestResourceName = 64;
 
     private readonly IDistributedApplicationBuilder _app;
@@ -23,22 +21,37 @@ internal sealed class ClusterAccounts
     public ClusterAccounts(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         (_app, _cluster) = (cluster.ApplicationBuilder, cluster.Resource);
-        (NodesSecret, Administrator, Shared) = (SecretOf("nodes"), AccountOf(ClusterAccess.Administrator), AccountOf(Application));
+        NodesSecret = SecretOf(AccountSecrets.Nodes);
+        (Administrator, Shared) = (AccountOf(ClusterAccess.Administrator), AccountOf(ClusterAccess.Application));
     }
 
     public ParameterResource NodesSecret { get; }
 
     public ConnectionAccount Administrator { get; }
 
-    /// <inheritdoc cref="Application"/>
+    /// <summary>The account in the connection strings that no service gets by a reference, such as those of a test.</summary>
     public ConnectionAccount Shared { get; }
 
-    public IEnumerable<ParameterResource> Secrets => _secrets.Values;
+    /// <summary>The secret of each account, with those of the services that the model has by now.</summary>
+    public IReadOnlyDictionary<string, ParameterResource> Secrets
+    {
+        get
+        {
+            foreach (var service in ServiceConnections.ServicesOf(_app, _cluster)) Of(service);
+            return _secrets;
+        }
+    }
 
     /// <summary>The name that Aspire's environments give the variable of a parameter.</summary>
     public static string VariableOf(ParameterResource parameter) => parameter.Name.ToUpperInvariant().Replace('-', '_');
 
     public ConnectionAccount Of(IResource service) => AccountOf(ClusterAccess.ServicePrefix + service.Name);
+
+    /// <summary>Takes the parameters out of the model.</summary>
+    public void Remove()
+    {
+        foreach (var secret in _secrets.Values) _app.Resources.Remove(secret);
+    }
 
     /// <summary>Reads the secrets, and derives the rights of each service from its references.</summary>
     /// <exception cref="RocketMQSettingException">A parameter has a value that can't be a secret.</exception>
@@ -46,7 +59,7 @@ internal sealed class ClusterAccounts
         ValueOf(NodesSecret),
         [
             Declare(ClusterAccess.Administrator) with { IsAdministrator = true },
-            Declare(Application) with { UsesAll = true },
+            Declare(ClusterAccess.Application) with { UsesAll = true },
             .. ServiceConnections.ServicesOf(_app, _cluster).Select(Declare),
         ]);
 

@@ -1,5 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
+using RocketAspire.Hosting.Connections;
 using RocketAspire.Production.Deploying;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
@@ -29,6 +30,12 @@ internal sealed class ClusterPipeline
         var pipeline = new ClusterPipeline(cluster);
         // At this event the cluster and its environment are complete, and nothing has read a parameter yet.
         cluster.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>(pipeline.PlanAsync);
+        // The plan decides whether the services have accounts.
+        cluster.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
+        {
+            ServiceConnections.Adapt(cluster.ApplicationBuilder, cluster.Resource);
+            return Task.CompletedTask;
+        });
         return pipeline.AddSteps();
     }
 

@@ -1,7 +1,9 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -41,7 +43,7 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
     public PublishedCluster ToPublish(FormerFolder folder)
     {
         var request = Switch!.With(Choices.Over(builder.Settings)).Beside(builder.HasOwnPorts ? 0 : Number);
-        return Publish(request.Into(folder));
+        return Publish(ChooseAccounts(request.Into(folder)));
     }
 
     /// <summary>What is to be published with the application.</summary>
@@ -52,6 +54,22 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
         builder.DemandSoundSettings();
         var usual = environment ?? PublishTarget.Compose;
         return PublishRequest.BesideApplication(Choices.Over(builder.Settings), usual, Name, Number * PortBlock.Step);
+    }
+
+    /// <summary>Gives the model the accounts that the published cluster has, so that its services get theirs.</summary>
+    /// <param name="request">With its folder.</param>
+    public PublishRequest ChooseAccounts(PublishRequest request)
+    {
+        var isCalled = cluster.Resource.Accounts is not null;
+        SetAccounts(AccountChoice.Generates(request, builder.Finished, isCalled));
+        return request with { RunsWithAccounts = isCalled };
+    }
+
+    /// <summary>For a cluster that this run doesn't publish. Its services still need the accounts of an earlier publish.</summary>
+    public void KeepAccounts(FormerFolder folder, DeploymentCache? cache)
+    {
+        if (folder.Record is { } record && AccountChoice.WereGenerated(record)) SetAccounts(true);
+        KeepSecrets(folder, cache);
     }
 
     /// <summary>Makes the secrets of the folder the values of their parameters. Only the first call has an effect.</summary>
@@ -68,7 +86,16 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
             GeneratedSecrets = KeepSecrets(request.Former),
             SecretParameters = KeptSecrets.ParametersOf(cluster.Resource),
         };
-        return PublishedCluster.Make(request, builder.Completed());
+        var plan = builder.Completed();
+        if (plan.Access is { } access)
+            plan = plan with { Access = new ListedAccounts(request, Environment.GetEnvironmentVariable).KeepFormer(access) };
+        return PublishedCluster.Make(request, plan);
+    }
+
+    private void SetAccounts(bool isOn)
+    {
+        if (!isOn) cluster.Resource.Accounts?.Remove();
+        cluster.Resource.Accounts = isOn ? cluster.Resource.Accounts ?? new ClusterAccounts(cluster) : null;
     }
 
     private void ThrowIfVolumesAreShared(PublishTarget target)

@@ -23,6 +23,7 @@ internal sealed class ContentPlanner(
     /// <exception cref="RocketMQSettingException">The cluster can't be published.</exception>
     public async Task<(DeployedCluster Cluster, bool WritesLate)> PlanAsync(PublishRequest request, EnvironmentFolder place)
     {
+        request = _publisher.ChooseAccounts(request);
         var needsTarget = run.Deploys || place.Beside is not null;
         var state = needsTarget ? await ReadTargetAsync(request.Project).ConfigureAwait(false) : null;
         var unknownSecrets = KeepSecrets(place, state);
@@ -91,7 +92,7 @@ internal sealed class ContentPlanner(
     {
         if (other is null || cache is null) return [];
         List<ParameterResource> shared = [];
-        foreach (var secret in cluster.Resource.Accounts?.Secrets ?? [])
+        foreach (var secret in cluster.Resource.Accounts?.Secrets.Values ?? [])
         {
             var cached = cache.ValueOf(secret.Name);
             if (cached is not null && other.Secrets.Values.Contains(cached)) shared.Add(secret);

@@ -3,6 +3,7 @@ using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Accounts;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -19,7 +20,8 @@ internal static class KeptSecrets
             .Where(source => source is not FileConfigurationProvider { Source.Path: "secrets.json" } && cache?.Is(source) != true)
             .ToList();
         List<string> generated = [];
-        foreach (var secret in cluster.Accounts?.Secrets ?? [])
+        if (cluster.Accounts is null) return generated;
+        foreach (var (account, secret) in cluster.Accounts.Secrets)
         {
             if (ParameterKeys.LastValue(choices, secret.Name) is { } chosen)
             {
@@ -29,7 +31,8 @@ internal static class KeptSecrets
 
             var variable = VariableOf(cluster, secret);
             generated.Add(variable);
-            if (!kept.TryGetValue(variable, out var value)) continue;
+            // The tool, or a cluster of another name, has written the secret into another variable.
+            if ((kept.GetValueOrDefault(variable) ?? AccountSecrets.Find(kept, account)) is not { } value) continue;
             secret.Default = new Kept(value, secret.Default!);
             var isOverridden = ParameterKeys.LastValue(configuration.Providers, secret.Name) is not null;
             if (isOverridden) configuration[ParameterKeys.Of(secret.Name)] = value;
@@ -39,7 +42,7 @@ internal static class KeptSecrets
     }
 
     /// <summary>For the name of each secret in the published file, the environment variable that sets its parameter.</summary>
-    public static Dictionary<string, string> ParametersOf(RocketMQClusterResource cluster) => (cluster.Accounts?.Secrets ?? [])
+    public static Dictionary<string, string> ParametersOf(RocketMQClusterResource cluster) => (cluster.Accounts?.Secrets.Values ?? [])
         .DistinctBy(secret => VariableOf(cluster, secret))
         .ToDictionary(secret => VariableOf(cluster, secret), static secret => "Parameters__" + secret.Name.Replace('-', '_'));
 

@@ -39,7 +39,7 @@ internal sealed class PublishPlanner(
             var place = await FoldersOf(run).ChooseAsync(request.GivenProject, contents.ReadTargetAsync).ConfigureAwait(false);
             if (!_publishes)
             {
-                _publisher.KeepSecrets(place.Folder, cache);
+                _publisher.KeepAccounts(place.Folder, cache);
                 return new(run);
             }
 

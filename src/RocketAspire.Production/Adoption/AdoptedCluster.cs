@@ -140,8 +140,6 @@ internal sealed class AdoptedCluster
         var replaced = KeptDefaults;
         if (published.IsControlled) replaced = [.. replaced, "allAckInSyncStateSet", "minInSyncReplicas"];
         else if (!published.IsDLedger) replaced = [.. replaced, "brokerRole"];
-        // A master that waits for its slave must not begin to acknowledge without it.
-        if (node.Broker!.Settings.Get(BrokerConf.InSyncReplicas) > 1) replaced = [.. replaced, BrokerConf.EnableAutoInSyncReplicas.Name];
         foreach (var key in node.Settings.Lines.Select(static line => line.Key).Union(replaced).Except(FromRecord))
         {
             var value = BoundSettings.ValueOf(node.Settings, key);
@@ -151,7 +149,7 @@ internal sealed class AdoptedCluster
                 _settings.Add(new(node.Name, key, node.Settings.Get(key) ?? value));
         }
 
-        if (node.Settings.Get(BrokerConf.AclEnable.Name) == "true" || published.HasUsers || node.Broker.HasUsers)
+        if (node.Settings.Get(BrokerConf.AclEnable.Name) == "true" || published.HasUsers || node.Broker!.HasUsers)
         {
             _found.Remarks.Add(
                 "the brokers have accounts, which are not adopted; stores keep the users of ACL 2.0, but not those of ACL 1.0");

@@ -29,11 +29,10 @@ internal static class ProductionSettings
 
     private const string TimerRetry = "timerEnableRetryUntilSuccess";
 
-    /// <summary>With these, a synchronous master acknowledges messages while its slave is gone.</summary>
+    /// <summary>A synchronous master needs these when its user lets it acknowledge without its slave.</summary>
     private static readonly (string Key, string Value)[] WithoutSlave =
     [
-        ("enableAutoInSyncReplicas", "true"),
-        // The setting above needs this one. Slaves don't get it: one that acts as the master skips open transactions.
+        // Slaves don't get it: one that acts as the master skips open transactions.
         ("enableSlaveActingMaster", "true"),
         ("skipPreOnline", "true"),
         // The master gives up a silent slave after two of its heartbeats.
@@ -53,6 +52,10 @@ internal static class ProductionSettings
             .Where(setting => request.Release?.Reads(BrokerConf.Find(setting.Key)!) != false);
         return plan with { Settings = [.. settings, .. plan.Settings] };
     }
+
+    /// <summary>Whether the setting serves a master that acknowledges alone.</summary>
+    public static bool IsForLoneMaster(string key) =>
+        key == BrokerConf.EnableAutoInSyncReplicas.Name || WithoutSlave.Any(pair => pair.Key == key);
 
     /// <summary>Whether the loss of one host can leave no synchronous master with its slave.</summary>
     public static bool OneHostHitsAllGroups(ClusterTopology topology, PublishRequest request) =>
@@ -88,11 +91,8 @@ internal static class ProductionSettings
         if (RetriesTimers(broker, request)) yield return (TimerRetry, "true");
         if (!broker.IsSynchronousMaster) yield break;
         yield return (SharedDefaults.SlaveTimeout.Key, SharedDefaults.SlaveTimeout.Value);
-        if (request.Release?.Major < 5) yield break;
-        // A master keeps them when a new group makes them needless, because it would have to restart only for that.
-        var recorded = request.Former.Record?.Find(broker.Name)?.Settings;
-        var hasThem = Array.TrueForAll(WithoutSlave, pair => recorded?.Get(pair.Key) == pair.Value);
-        foreach (var pair in hasThem || OneHostHitsAllGroups(topology, request) ? WithoutSlave : []) yield return pair;
+        if (request.Release?.Major < 5 || !broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas)) yield break;
+        foreach (var pair in WithoutSlave) yield return pair;
     }
 
     /// <summary>

@@ -62,10 +62,7 @@ internal sealed class Publication
     /// <summary>RocketMQ 4 has no proxy.</summary>
     public bool HasProxy => !Request.WithoutProxy && Request.Release?.HasPop != false;
 
-    /// <summary>A new cluster gets the repair where it fits. A published or adopted one keeps its setting.</summary>
-    public bool RepairsOffsets =>
-        (Request.Containers.OffsetsRepair ?? Request.Former.Record?.RepairsOffsets ?? true)
-        && OffsetsRepair.Fits(Topology, Request.Release);
+    public bool RepairsOffsets => Request.WantsOffsetsRepair && OffsetsRepair.Fits(Topology, Request.Release);
 
     /// <summary>The secrets that a broker or a proxy needs.</summary>
     public IEnumerable<string> NodeVariables => Rules is null ? Secrets.OfNodes : Secrets.All.Select(static pair => pair.Name);

@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
@@ -49,6 +50,17 @@ internal sealed record PublishRequest(
     /// <summary>The new address of each host that this publish replaces.</summary>
     public IReadOnlyDictionary<string, string> ReplacedHosts { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>The user's choice for or against accounts; null leaves it to <see cref="AccountChoice"/>.</summary>
+    public bool? Accounts { get; init; }
+
+    /// <summary>Whether runs of the AppHost have accounts too.</summary>
+    public bool RunsWithAccounts { get; init; }
+
+    public Publisher Publisher { get; init; } = Publisher.AppHost;
+
+    /// <summary>Compose opens its ports only on loopback, unless the brokers advertise an address of the machine.</summary>
+    public bool IsReachedByOthers => Target != PublishTarget.Compose || AdvertisedHost is not null;
+
     /// <summary>The groups that may be removed.</summary>
     public IReadOnlyList<string> Drained { get; init; } = [];
 
@@ -78,6 +90,8 @@ internal sealed record PublishRequest(
 
     /// <summary>Hosts never get Apache's dashboard, and a published cluster without one stays so.</summary>
     public bool HasDashboard => Target != PublishTarget.Hosts && (Containers.Dashboard ?? Former.Record?.HasDashboard ?? true);
+
+    public bool WantsOffsetsRepair => Containers.OffsetsRepair ?? Former.Record?.IsRepairTurnedOff != true;
 
     /// <summary>The switches and settings that shaped the cluster, for the summary.</summary>
     public IReadOnlyList<GivenSetting> Given { get; init; } = [];
@@ -227,12 +241,13 @@ internal sealed record PublishRequest(
     public PublishRequest StartingOver() => this with
     {
         Former = Former.WithoutRecord(),
+        Accounts = Accounts ?? (Former.Record is { } record && AccountChoice.IsOpen(record) ? false : null),
         ClaimSize = ClaimSize ?? Former.Record?.Active.Last(static node => !node.IsNameServer).ClaimSize,
         ClaimClass = ClaimClass ?? Former.Record?.Active.Last().ClaimClass,
         Containers = Containers with
         {
             Dashboard = HasDashboard,
-            OffsetsRepair = Containers.OffsetsRepair ?? Former.Record?.RepairsOffsets,
+            OffsetsRepair = WantsOffsetsRepair,
         },
     };
 
@@ -246,6 +261,7 @@ internal sealed record PublishRequest(
         Given = settings.Given,
         NodeHosts = settings.Get(ClusterOptions.NodeHosts) ?? NodeHosts,
         ReplacedHosts = settings.Get(ClusterOptions.ReplaceHost) ?? ReplacedHosts,
+        Accounts = settings.Get(ClusterOptions.Accounts),
         Drained = settings.Get(ClusterOptions.Drained) ?? [],
         Namespace = settings.Get(ClusterOptions.KubernetesNamespace) ?? Namespace,
         SharesMachines = Target == PublishTarget.Kubernetes && settings.Get(ClusterOptions.SharedMachines) == true,

@@ -3,6 +3,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;
@@ -16,7 +17,7 @@ internal static class PublishReview
     /// <summary>Refuses the settings that would lose messages or a protection there.</summary>
     /// <returns>Null when the cluster may be published.</returns>
     public static string? Problem(ClusterTopology topology, PublishRequest request) =>
-        Problem(topology, request.Release) ?? OutsideProblem(topology, request)
+        Problem(topology, request.Release) ?? OutsideProblem(topology, request) ?? ControllerProblem(topology, request)
         ?? NodeFile.Of(topology).SelectMany(node => StoreProblems(node, request)).FirstOrDefault();
 
     /// <returns>Null when a published node can keep its data in the folder.</returns>
@@ -29,7 +30,7 @@ internal static class PublishReview
 
     /// <summary>The lines of the summary about release, accounts, TLS and differences from a local run.</summary>
     public static IEnumerable<string> Notes(Publication cluster) =>
-        [.. Release(cluster), .. Defects(cluster), .. Access(cluster), .. Tls(cluster),
+        [.. Release(cluster), .. Defects(cluster), .. AccountNotes.Of(cluster), .. Tls(cluster),
             .. Differences(cluster).Select(static one => "unlike in development: " + one)];
 
     private static string? OutsideProblem(ClusterTopology topology, PublishRequest request)
@@ -38,9 +39,22 @@ internal static class PublishReview
         if (request.WithoutProxy || request.Release?.HasPop == false)
             return "--proxy-address: this cluster has no proxy; use RocketMQ 5, and publish with --proxy true";
         if (request.Release < ApacheRelease.FirstWithUsers)
-            return $"--proxy-address: the proxy of RocketMQ {request.Release} may serve gRPC clients without an account; use 5.3 or later";
-        if (topology.Access is null) return "--proxy-address: everyone outside could read, send and delete; use WithAuthentication";
+            return $"--proxy-address: the proxy of RocketMQ {request.Release} may serve gRPC clients without an account; use 5.4 or later";
+        if (topology.Access is null) return "--proxy-address: everyone outside could read, send and delete; publish with --accounts true";
         return null;
+    }
+
+    /// <summary>No release suits each group with controllers, so nobody gets the one that loses messages without naming it.</summary>
+    private static string? ControllerProblem(ClusterTopology topology, PublishRequest request)
+    {
+        var recorded = request.Former.Record?.Nodes ?? [];
+        var added = topology.Brokers.FirstOrDefault(one => one.IsControlled && recorded.All(node => node.Group != one.BrokerName));
+        var namesImage = request.Target != PublishTarget.Hosts && request.IsGiven(ClusterOptions.Image);
+        var isNamed = request.IsGiven(ClusterOptions.ImageTag) || namesImage;
+        var mayLose = request.Release is not { } release || ReleaseDefects.ElectionLosesMessages.Affects(release);
+        if (added is null || isNamed || !mayLose) return null;
+        return $"{added.BrokerName} has controllers, so name its release with WithRelease or --image-tag: on 5.5.0, an unplanned election "
+            + "can lose acknowledged messages; 5.3.3 keeps them, but has no priorities, no Lite topics, and with accounts no proxy";
     }
 
     private static IEnumerable<string> StoreProblems(NodeFile node, PublishRequest request) =>
@@ -143,17 +157,6 @@ internal static class PublishReview
     private static bool HasAclFiles(ClusterTopology topology) =>
         topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.AclEnable));
 
-    private static IEnumerable<string> Access(Publication cluster)
-    {
-        var (topology, file) = (cluster.Topology, PublishedSecrets.FileName(cluster.Request.Target));
-        if (topology.Access is { } access) yield return $"accounts: {access}; their secrets are in {file}";
-        else if (cluster.Secrets.Nodes is not null) yield return $"accounts: only the super users of the settings; secrets are in {file}";
-        else if (!HasAclFiles(topology)) yield return "NO ACCOUNTS: each client that reaches a port may read, send and delete";
-        else yield return "aclEnable without rules: unless you supply plain_acl.yml, RocketMQ's sample accounts with known secrets apply";
-        if (cluster.Nodes.Any(node => cluster.PeersOf(node) is not null))
-            yield return "before RocketMQ 5.3, nodes can't sign: a program at the address of a broker needs no account in its group";
-    }
-
     private static IEnumerable<string> Differences(Publication cluster)
     {
         var (topology, release) = (cluster.Topology, cluster.Request.Release);
@@ -176,12 +179,13 @@ internal static class PublishReview
             yield return $"slaves of RocketMQ {release} can't copy kinds, so topics have none and nothing checks one";
         if (topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas)))
         {
-            yield return "while its slave is gone or lags, a master acknowledges with one copy, so that sends go on without a host "
+            yield return "while its slave is gone or lags, a master acknowledges with one copy, which is lost with its disk "
                 + "(enableAutoInSyncReplicas)";
         }
         else if (ProductionSettings.OneHostHitsAllGroups(topology, cluster.Request))
         {
-            yield return "without one of the hosts, masters store messages but acknowledge none; use more hosts, or a group that elects";
+            yield return "without one of the hosts, each send throws, although its message may be delivered; to keep sending, "
+                + "use four hosts, or a group that elects its master on three";
         }
     }
 }

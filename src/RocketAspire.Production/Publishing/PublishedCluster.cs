@@ -3,6 +3,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Production.Publishing.Kubernetes;
@@ -48,12 +49,14 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// </exception>
     public static PublishedCluster Make(PublishRequest request, ClusterPlan plan)
     {
+        AccountChoice.CheckSettings(plan);
         var tls = PublishedTls.Of(plan, request);
         var (finished, topology) = Arrange(tls?.AddTo(plan) ?? plan, request);
         if (tls is not null) topology = topology with { NameServers = [.. topology.NameServers.Select(tls.AddTo)] };
         var problem = PublishReview.Problem(topology, request);
         if (problem is not null) throw new RocketMQSettingException(problem);
         var cluster = new Publication(finished, topology, request, tls, broker => SettingsFileOf(broker, request.Target));
+        if (AccountChoice.Problem(cluster) is { } refusal) throw new RocketMQSettingException(refusal);
         var made = request.Target switch
         {
             PublishTarget.Hosts => HostsPublisher.Make(cluster),
@@ -63,7 +66,8 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
         List<PublishedFile> files = [.. made.Files, .. cluster.CommonFiles(made.Files)];
         List<string> notes =
         [
-            .. made.Notes, .. PublishReview.Notes(cluster), .. SettingsReview.Notes(cluster, plan),
+            .. made.Notes, .. PublishReview.Notes(cluster), .. AccountNotes.ForClients(cluster, made.NameServers),
+            .. SettingsReview.Notes(cluster, plan),
             .. RenewalNotes.Of(cluster, plan, files),
         ];
         return made with
@@ -82,7 +86,7 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <exception cref="RocketMQSettingException">
     /// The plan could not work, not there, or not on the data of the folder's cluster.
     /// </exception>
-    public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request)
+    public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request, bool keepsRetention = true)
     {
         CheckHosts(request);
         CheckGroupNames(plan);
@@ -96,6 +100,8 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
         // 2. The record is compared with the values that the nodes would run with, which include those of production.
         var productionNodes = Place(productionPlan, request);
         var boundPlan = BoundSettings.Keep(userPlan, productionNodes, request);
+        var retention = keepsRetention ? Retention.Kept(userPlan, productionNodes, request.Former.Record) : [];
+        boundPlan = boundPlan with { Settings = [.. boundPlan.Settings, .. retention] };
 
         // 3. The kept values now count as the user's own, so they win over those of production in the published nodes.
         var finalPlan = ProductionSettings.AddTo(boundPlan, plainNodes, request);

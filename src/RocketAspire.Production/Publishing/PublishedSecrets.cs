@@ -70,6 +70,11 @@ internal sealed class PublishedSecrets
             access.Accounts.Select(static account => account with { Secret = $"${{{account.Variable}}}" }))
         : null;
 
+    /// <summary>Whether the variable belongs to the nodes, and to no account of a client.</summary>
+    public static bool IsOfNodes(string variable) =>
+        variable is KeyVariable or SecretVariable or SettingsVariable or FormerKeyVariable or FormerSecretVariable
+        || variable.StartsWith(EarlierSecretPrefix, StringComparison.Ordinal);
+
     /// <summary>Compose reads <c>.env</c> by itself.</summary>
     public static string FileName(PublishTarget target) => target == PublishTarget.Compose ? ".env" : "secrets.env";
 
@@ -91,13 +96,13 @@ internal sealed class PublishedSecrets
     }
 
     /// <summary>
-    /// Keeps the nodes' account from before its last change. The set-up signs with it until the brokers know the new one.
+    /// Keeps the nodes' account from before its last change. The set-up signs with it until the brokers know the new one, and
+    /// the restart that opens a cluster until none asks for it.
     /// </summary>
     /// <param name="former">The secrets of the earlier publish.</param>
     public void AddFormerAccount(IReadOnlyDictionary<string, string> former)
     {
-        if (Nodes is null) return;
-        var hasChanged = former.GetValueOrDefault(KeyVariable) != Nodes.AccessKey;
+        var hasChanged = former.TryGetValue(KeyVariable, out var present) && present != Nodes?.AccessKey;
         var key = hasChanged ? KeyVariable : FormerKeyVariable;
         var secret = hasChanged ? SecretVariable : FormerSecretVariable;
         if (former.TryGetValue(key, out var name) && former.TryGetValue(secret, out var value))

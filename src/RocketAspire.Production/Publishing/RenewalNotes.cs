@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
@@ -32,6 +33,7 @@ internal static class RenewalNotes
         [
             .. cluster.Request.ReplacedHosts.Select(static pair => $"the nodes of {pair.Key} move to {pair.Value}"),
             .. AfterAdoption(cluster, old), .. RecordChanges.Between(old, cluster.Record, chosen), .. Declarations(cluster, files),
+            .. AccountNotes.Changes(cluster),
             .. Secrets(cluster, old),
         ];
         // Heaps, processors and certificates are only in the revision.
@@ -40,6 +42,7 @@ internal static class RenewalNotes
         [
             .. changes.Select(static line => "changes: " + line).DefaultIfEmpty("nothing changes since the last publish"),
             .. Kept(cluster, old),
+            .. KeptRetention(cluster, plan),
             .. HostReplacement.Notes(cluster.Record, cluster.Request.ReplacedHosts),
             .. ReleaseChange.Notes(old, cluster),
             restarts.Count == 0 ? NoRestart : Restarts + string.Join(", ", restarts),
@@ -57,7 +60,7 @@ internal static class RenewalNotes
         var onHosts = newHosts.Length == 0 ? Restart : $"rocketmq recover {{folder}} {newHosts}, ";
         const string Compose = "docker compose -f {folder}/docker-compose.yml";
         // Restarted nodes sign with the new account, so the others must know it first.
-        var isRotated = now.Secrets.Contains(PublishedSecrets.FormerKeyVariable) && cluster.Setup is not null;
+        var isRotated = now.RotatesSecret && cluster.Setup is not null;
         return now.Target switch
         {
             PublishTarget.Hosts => ReleaseChange.InstallStep(old, now) + string.Concat(StopsOnHosts(old, now))
@@ -134,6 +137,12 @@ internal static class RenewalNotes
         foreach (var name in cluster.Record.Secrets.Except(derived).Where(name => IsChanged(cluster, name)))
             yield return $"the secret {name}; each program that uses it needs the new value";
     }
+
+    private static IEnumerable<string> KeptRetention(Publication cluster, ClusterPlan plan) =>
+        from setting in cluster.Plan.Settings.Except(plan.Settings)
+        where Retention.Keys.Contains(setting.Key)
+        group setting.Broker by (setting.Key, setting.Value) into nodes
+        select $"{string.Join(", ", nodes)} keep {nodes.Key.Key}={nodes.Key.Value}; to delete messages earlier, set the new value";
 
     /// <summary>What the user asked for and only new nodes get, and what needs care.</summary>
     private static IEnumerable<string> Kept(Publication cluster, ClusterRecord old)

@@ -40,8 +40,8 @@ internal static class SetupScript
         foreach (var account in users)
         {
             text.Append(CultureInfo.InvariantCulture, $"user '{account.Name}' {account.User.UserType} \"${account.Variable}\"\n");
-            foreach (var same in account.Policies.GroupBy(static one => string.Join(',', one.Actions), static one => one.Resource))
-                Call("allow", account.Name, same.Key, string.Join(',', same));
+            foreach (var same in account.Policies.GroupBy(KindOf, static one => one.Resource))
+                Call("allow", [account.Name, same.Key.Actions, string.Join(',', same), .. Further(same.Key.Decision, same.Key.From)]);
         }
 
         var clusters = topology.Brokers.Select(static broker => broker.Settings.Get(BrokerConf.BrokerClusterName)).Distinct();
@@ -53,6 +53,11 @@ internal static class SetupScript
         void Call(string function, params object?[] arguments) => text.Append(function)
             .AppendJoin("", arguments.Select(static one => $" '{Escaped(one)}'")).Append('\n');
     }
+
+    private static (string Actions, string? Decision, string From) KindOf(PolicyEntryInfo rule) =>
+        (string.Join(',', rule.Actions), rule.Decision, string.Join(',', rule.SourceIps));
+
+    private static string?[] Further(string? decision, string from) => decision == AclInfo.Allow && from == "" ? [] : [decision, from];
 
     private static string? Text(bool? value) => value switch { true => "true", false => "false", null => null };
 

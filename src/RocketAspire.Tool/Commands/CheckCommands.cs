@@ -5,9 +5,8 @@ using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Production.Adoption;
+using RocketAspire.Production;
 using RocketAspire.Production.Publishing;
-using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Mcp;
 using RocketAspire.Tool.Output;
@@ -61,27 +60,11 @@ internal static class CheckCommands
         {
             var given = settings.Read(line, new GivenSetting("publish", "publish", line.GetValue(kind)!));
             var request = PublishRequest.From(given)!;
-            var file = LocalPlan.TopicsOf(given);
-            if (file?.Accounts is [_, ..]) host.Errors.WriteLine("--topics: the published cluster lacks the accounts of the file");
-            var plan = LocalPlan.Of(given, ClusterPlan.DefaultTopology) with
-            {
-                Topics = [.. file?.Topics ?? []],
-                ConsumerGroups = [.. file?.Groups ?? []],
-            };
-            PublishedOutput.Write(request.OutputPath, Path.GetFullPath(request.OutputPath), [(LocalPlan.ClusterName, Make)], host.Output);
+            var plan = LocalPlan.Of(given, ClusterPlan.DefaultTopology);
+            var publisher = new ToolPublisher(request, plan, LocalPlan.TopicsOf(given), host.Variable);
+            var folder = Path.GetFullPath(request.OutputPath);
+            PublishedOutput.Write(request.OutputPath, folder, [(LocalPlan.ClusterName, publisher.Into)], host.Output);
             return ToolExit.Success;
-
-            PublishedCluster Make(FormerFolder folder)
-            {
-                if (folder.Record?.Secrets is [_, ..])
-                {
-                    throw ToolException.WrongArgument(
-                        "the folder's cluster has secrets, which this command would remove; publish it from its AppHost");
-                }
-
-                if (folder.IsAdopted) AdoptedCluster.CheckKept(request.Into(folder), plan);
-                return PublishedCluster.Make(request.Into(folder), plan);
-            }
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
 
@@ -21,9 +22,12 @@ internal static class DeploymentConnection
         if (hasAccount) return OptionsOf(deployment, choice, host);
 
         var secrets = deployment.Folder.Secrets;
-        var (key, secret) = (PublishedSecrets.KeyVariable, PublishedSecrets.SecretVariable);
+        // The brokers of a cluster that is being opened demand the former account until they restart.
+        var (key, secret) = secrets.ContainsKey(PublishedSecrets.KeyVariable)
+            ? (PublishedSecrets.KeyVariable, PublishedSecrets.SecretVariable)
+            : (PublishedSecrets.FormerKeyVariable, PublishedSecrets.FormerSecretVariable);
         var ofNodes = With(secrets.GetValueOrDefault(key), secrets.GetValueOrDefault(secret));
-        var administrator = secrets.FirstOrDefault(static one => one.Key.EndsWith("_ADMINISTRATOR_SECRET", StringComparison.Ordinal)).Value;
+        var administrator = AccountSecrets.Find(secrets, ClusterAccess.Administrator);
         if (administrator is null || deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true)) return ofNodes;
 
         // With ACL 1.0, only restarted brokers know a changed secret, so the command needs the account that has not changed.

@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Operations;
 
@@ -22,7 +23,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     /// that. Later publishes and exports say of each account whether it is an administrator.
     /// </summary>
     public static bool AreOfFirstRelease(IReadOnlyList<ListedAccount>? accounts) =>
-        accounts is [{ Name: ClusterAccess.Administrator, IsAdministrator: true }, { Name: "application" }, ..]
+        accounts is [{ Name: ClusterAccess.Administrator, IsAdministrator: true }, { Name: ClusterAccess.Application }, ..]
         && accounts.Skip(1).All(static one => one.IsAdministrator is null);
 
     public async Task AddAsync(IReadOnlyList<ListedAccount> accounts)
@@ -50,7 +51,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             try
             {
                 await AddAsync(live.Version == 2 || account.Permissions is null ? account
-                    : account with { Permissions = [.. account.Permissions.Select(LiveAccounts.AsVersion1)] });
+                    : account with { Permissions = [.. account.Permissions.Select(AccountRules.AsVersion1)] });
             }
             catch (Exception e) when (e is OperationException or ToolException)
             {
@@ -77,7 +78,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         if (account.Name == call.Connection.Options.Credentials?.AccessKey) return false;
         var whole = account.IsAdministrator == true ? "stays an administrator"
             : live.Version == 1 && account.Permissions is [_, ..] && TrySecretOf(account.Name) is null
-                ? $"keeps its permissions, because ACL 1.0 needs {VariableOf(account.Name)} for a change"
+                ? $"keeps its permissions, because ACL 1.0 needs {AccountSecrets.ChoiceOf(account.Name)} for a change"
             : null;
         var part = live.Omitted.Where(one => one.Account == account.Name && one.Setting != LiveAccounts.Disabled)
             .Select(static one => $"keeps its {one.Setting}").FirstOrDefault();
@@ -169,13 +170,10 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
 
     private string SecretOf(string name) => TrySecretOf(name)
         ?? throw ToolException.WrongArgument(
-            $"the brokers need the secret of account {name}; set {VariableOf(name)}, or add --without-accounts");
+            $"the brokers need the secret of account {name}; set {AccountSecrets.ChoiceOf(name)}, or add --without-accounts");
 
-    private string? TrySecretOf(string name) => call.Host?.Variable(VariableOf(name)) is { Length: > 0 } secret ? secret : secrets.Of(name);
-
-    private static string VariableOf(string name) =>
-        "ROCKETMQ_SECRET_OF_"
-            + string.Concat(name.Select(static sign => char.IsAsciiLetterOrDigit(sign) ? char.ToUpperInvariant(sign) : '_'));
+    private string? TrySecretOf(string name) =>
+        call.Host?.Variable(AccountSecrets.ChoiceOf(name)) is { Length: > 0 } secret ? secret : secrets.Of(name);
 
     private static PolicyEntryInfo? Find(IEnumerable<PolicyEntryInfo> rules, PolicyEntryInfo like) =>
         rules.FirstOrDefault(one => AccountRules.IsSameResource(one.Resource, like.Resource));

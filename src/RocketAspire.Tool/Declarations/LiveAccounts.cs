@@ -55,15 +55,6 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
         return new(version, nodes) { Omitted = omitted };
     }
 
-    /// <summary>Returns the rule as ACL 1.0 stores it, which knows only the actions Pub and Sub.</summary>
-    /// <exception cref="OperationException">ACL 1.0 can't express it.</exception>
-    public static PolicyEntryInfo AsVersion1(PolicyEntryInfo rule) =>
-        rule.Resource!.Split(':', 2) is [("Topic" or "Group") and var type, var name] && (name == "*" || !name.EndsWith('*'))
-            && rule.SourceIps is []
-            ? RuleOf(type, name, PermissionOf(rule))
-            : throw new OperationException(
-                Refusals.WrongValue, rule.Resource, "ACL 1.0 has rules only for whole names of topics and groups, from all addresses");
-
     /// <summary>Returns the request that gives an account of ACL 1.0 these rules and no others.</summary>
     public static CreateAccessConfigRequestHeader RequestOf(ListedAccount account, string secret, AclAccountInfo? before)
     {
@@ -80,12 +71,12 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
         };
 
         string DefaultOf(string type) => account.Permissions!.FirstOrDefault(one => one.Resource == type + ":*") is { } rule
-            ? PermissionOf(rule) : "DENY";
+            ? AccountRules.PermissionOf(rule) : "DENY";
 
         // Brokers keep the old list for an empty one, so its last rules become what the default says.
         string? ListOf(string type, IReadOnlyList<string>? old) => string.Join(',', account.Permissions!
             .Where(one => one.Resource!.StartsWith(type + ":", StringComparison.Ordinal) && one.Resource != type + ":*")
-            .Select(one => $"{one.Resource![(type.Length + 1)..]}={PermissionOf(one)}")
+            .Select(one => $"{one.Resource![(type.Length + 1)..]}={AccountRules.PermissionOf(one)}")
             .DefaultIfEmpty(
                 string.Join(',', (old ?? []).Select(one => $"{one.Split('=')[0].Trim()}={DefaultOf(type)}")))) is { Length: > 0 } list
             ? list
@@ -97,29 +88,19 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
         : Sorted(rules.Where(rule =>
     {
         var all = rule.Resource!.Split(':')[0] + ":*";
-        var usual = rule.Resource != all && rules.FirstOrDefault(one => one.Resource == all) is { } other ? PermissionOf(other) : "DENY";
-        return PermissionOf(rule) != usual;
+        var general = rule.Resource == all ? null : rules.FirstOrDefault(one => one.Resource == all);
+        var usual = general is null ? "DENY" : AccountRules.PermissionOf(general);
+        return AccountRules.PermissionOf(rule) != usual;
     }));
 
     private static List<PolicyEntryInfo> RulesOf(AclAccountInfo account) => Sorted(
     [
-        RuleOf("Topic", "*", account.DefaultTopicPerm), .. account.TopicPerms.Select(static one => RuleOf("Topic", one)),
-        RuleOf("Group", "*", account.DefaultGroupPerm), .. account.GroupPerms.Select(static one => RuleOf("Group", one)),
+        AccountRules.RuleOf("Topic", "*", account.DefaultTopicPerm), .. account.TopicPerms.Select(static one => RuleOf("Topic", one)),
+        AccountRules.RuleOf("Group", "*", account.DefaultGroupPerm), .. account.GroupPerms.Select(static one => RuleOf("Group", one)),
     ]);
 
-    private static PolicyEntryInfo RuleOf(string type, string pair) => RuleOf(type, pair.Split('=')[0].Trim(), pair.Split('=')[^1].Trim());
-
-    private static PolicyEntryInfo RuleOf(string type, string name, string? permission) =>
-        ((string[])["Pub", "Sub"]).Where(action => permission?.Contains(action, StringComparison.OrdinalIgnoreCase) == true)
-            .ToList() is [_, ..] actions
-            ? new($"{type}:{name}", actions, [], AclInfo.Allow)
-            : new($"{type}:{name}", ["All"], [], AclInfo.Deny);
-
-    private static string PermissionOf(PolicyEntryInfo rule) => rule.Decision != AclInfo.Deny
-        && string.Join('|', ((string[])["Pub", "Sub"])
-        .Where(action => rule.Actions.Contains(action) || rule.Actions.Contains("All"))) is { Length: > 0 } text
-            ? text.ToUpperInvariant()
-            : "DENY";
+    private static PolicyEntryInfo RuleOf(string type, string pair) =>
+        AccountRules.RuleOf(type, pair.Split('=')[0].Trim(), pair.Split('=')[^1].Trim());
 
     private static List<PolicyEntryInfo> Sorted(IEnumerable<PolicyEntryInfo> rules) =>
         [.. rules.OrderBy(static one => one.Resource, StringComparer.Ordinal)];

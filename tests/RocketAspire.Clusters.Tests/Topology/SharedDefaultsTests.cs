@@ -13,8 +13,6 @@ public sealed class SharedDefaultsTests
     [
         ("namesrvAddr listenPort brokerIP1 brokerIP2 bindAddress dLegerPeers controllerAddr storePathRootDir storePathCommitLog",
             "addresses and folders belong to the machine"),
-        ("enableAutoInSyncReplicas enableSlaveActingMaster skipPreOnline haHousekeepingInterval",
-            "only a cluster in which the loss of one host hits all groups gets them"),
         ("fileReservedTime diskSpaceCleanForciblyRatio diskSpaceWarningLevelRatio", "retention depends on the host's disk"),
         ("metricsExporterType metricsPromExporterHost metricsPromExporterPort", "only Prometheus sees them"),
         ("commitLogRecoverMaxNum", "only a store that rocketmq recover has filled has a log without queues"),

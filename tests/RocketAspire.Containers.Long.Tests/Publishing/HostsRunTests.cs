@@ -7,12 +7,10 @@ public sealed class HostsRunTests
 {
     [Theory]
     [InlineData("dledger", 3)]
-    [InlineData("2m-2s-sync", 2, Explicit = true)]
     [InlineData("controller", 3, Explicit = true)]
     public async Task Services_send_and_receive_on_declared_topics_while_a_host_is_lost(string topology, int count)
     {
         Assert.SkipWhen(topology == "controller" && TestHosts.Apache is null, "the published controller is Apache's: set ROCKETMQ_HOME");
-        Assert.SkipWhen(count == 2 && TestHosts.Apache is null, "only Apache's master acknowledges without its slave: set ROCKETMQ_HOME");
         await using var hosts = new TestHosts();
         await hosts.AddAsync(count);
         string[] release = TestHosts.Release is { } known ? ["--image-tag", known] : [];

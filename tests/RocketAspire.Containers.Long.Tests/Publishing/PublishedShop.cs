@@ -26,7 +26,10 @@ internal static class PublishedShop
 
     public static void Publish(string folder, params string[] args)
     {
-        var builder = DistributedApplicationTestingBuilder.Create([.. args, "--heap", "-Xms128m -Xmx512m", "--output-path", folder]);
+        // With accounts, that release gets no proxy.
+        string[] proxy = args.Any(static one => one.Contains("5.3.3", StringComparison.Ordinal)) ? ["--proxy", "false"] : [];
+        string[] usual = ["--heap", "-Xms128m -Xmx512m", "--output-path", folder];
+        var builder = DistributedApplicationTestingBuilder.Create([.. args, .. proxy, .. usual]);
         builder.Configuration["Parameters:rocketmq-service-shop-secret"] = Secret;
         builder.Configuration["Parameters:rocketmq-service-worker-secret"] = Secret;
         var cluster = builder.AddRocketMQ("rocketmq").WithAuthentication().WithoutAutoCreation();

@@ -41,7 +41,7 @@ public sealed class DeployCheckoutTests : ComposeDeployCase
     }
 
     [Theory]
-    [InlineData("5.3.3", "nodes")]
+    [InlineData("5.5.0", "nodes")]
     [InlineData("4.9.8", "service_shop")]
     public async Task A_mistyped_secret_that_nodes_read_is_named_and_the_advice_changes_it(string release, string account)
     {

@@ -17,6 +17,7 @@ public sealed class DeploymentCacheTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private Action<IResourceBuilder<RocketMQClusterResource>> _shape = static _ => { };
     private Func<IResource> _environment = static () => new DockerComposeEnvironmentResource();
+    private bool _callsAuthentication = true;
     private string _home = "home";
     private string _output = "out";
 
@@ -108,6 +109,19 @@ public sealed class DeploymentCacheTests : IDisposable
         Assert.Equal(("192.0.2.9:9876", "192.0.2.9"), (given["NAMESERVERS"], given["HOST"]));
     }
 
+    [Fact]
+    public async Task A_service_gets_its_account_exactly_while_the_published_cluster_has_accounts()
+    {
+        string[] onHosts = ["--hosts", "192.0.2.1,192.0.2.2"];
+        _callsAuthentication = false;
+        var first = await RunAsync(Publish, onHosts);
+        Assert.Equal(("service-shop", PublishedSecret()), (first["ACCESSKEY"], first["SECRETKEY"]));
+        Assert.Equal(first, await RunAsync(Deploy, onHosts));
+
+        _callsAuthentication = true;
+        Assert.DoesNotContain("ACCESSKEY", (await RunAsync(Publish, [.. onHosts, "--accounts=false"])).Keys);
+    }
+
     private string HomeSetting => "--ASPIRE_HOME=" + _folder[_home];
 
     private string PublishedSecret() => SecretsFile.Read(_folder["out/rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
@@ -127,7 +141,8 @@ public sealed class DeploymentCacheTests : IDisposable
     private IResourceBuilder<ExecutableResource> Compose(IDistributedApplicationBuilder builder)
     {
         builder.AddResource(_environment());
-        var cluster = builder.AddRocketMQ("rocketmq").WithAuthentication();
+        var cluster = builder.AddRocketMQ("rocketmq");
+        if (_callsAuthentication) cluster.WithAuthentication();
         _shape(cluster);
         return builder.AddExecutable("shop", "shop", ".").WithReference(cluster);
     }

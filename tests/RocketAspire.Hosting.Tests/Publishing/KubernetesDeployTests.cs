@@ -97,9 +97,8 @@ public sealed class KubernetesDeployTests : IDisposable
     [Fact]
     public async Task An_outside_address_opens_the_proxy_until_a_publish_says_none()
     {
-        Assert.Contains("use WithAuthentication", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com"));
-        _deployment.Shape = static cluster => cluster.WithAuthentication();
-        Assert.Contains("use 5.3 or later", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--image-tag=5.1.0"));
+        Assert.Contains("--accounts true", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--accounts=false"));
+        Assert.Contains("use 5.4 or later", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--image-tag=5.1.0"));
         (string, bool)[] publishes = [("--proxy-address=mq.example.com", true), ("--proxy=true", true), ("--proxy-address=None", false)];
         foreach (var (setting, isOpen) in publishes)
         {

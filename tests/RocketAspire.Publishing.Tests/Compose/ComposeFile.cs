@@ -9,6 +9,8 @@ namespace RocketAspire.Publishing.Tests.Compose;
 /// </summary>
 internal sealed class ComposeFile
 {
+    public string Name { get; set; } = "";
+
     public Dictionary<string, Service> Services { get; set; } = [];
 
     public Dictionary<string, Dictionary<string, string>?> Volumes { get; set; } = [];

@@ -21,7 +21,7 @@ public sealed partial class ComposeTests : IDisposable
     [InlineData("single")]
     public void What_a_service_names_is_there_and_only_this_machine_reaches_its_ports(string topology)
     {
-        var file = Publish("--topology", topology);
+        var file = Publish("--topology", topology, "--image-tag", "5.5.0");
         Assert.All(file.Services.Values, s =>
             Assert.Matches("^docker[.]io/(apache/rocketmq:5\\.5\\.\\d+|apacherocketmq/rocketmq-dashboard:2\\.1\\.\\d+)$", s.Image)
         );
@@ -71,7 +71,7 @@ public sealed partial class ComposeTests : IDisposable
     }
 
     [Fact]
-    public void A_host_opens_all_ports_but_that_of_the_dashboard_which_has_no_login()
+    public void A_host_opens_all_ports_but_that_of_the_dashboard()
     {
         var file = Publish("--topology", "single", "--host", "10.1.2.3");
         Assert.Equal(
@@ -98,7 +98,7 @@ public sealed partial class ComposeTests : IDisposable
     [InlineData("dledger")]
     public void Settings_are_clean(string topology)
     {
-        Publish("--topology", topology);
+        Publish("--topology", topology, "--image-tag", "5.5.0");
         Assert.Equal(0, LintCommand.Run(["--lint", _folder["out/conf"]], p => p, new StringWriter(), new StringWriter()));
     }
 

@@ -47,7 +47,7 @@ public sealed class GuardFilesTests : IDisposable
     [InlineData("controller")]
     public void Other_groups_wait_for_no_peer(string topology)
     {
-        new PlanPublisher(_folder.Path, "compose").Publish(ClusterPlan.Named(topology, "cluster")!);
+        new PlanPublisher(_folder.Path, "compose").Publish(ClusterPlan.Named(topology, "cluster")!, "image-tag=5.5.0");
 
         Assert.Contains("brokerName=", Settings, StringComparison.Ordinal);
         Assert.DoesNotMatch("#guard.(slaves|master)", Settings);

@@ -20,14 +20,11 @@ public sealed class HostFilesTests : IDisposable
     [
         "brokerIP1", "brokerIP2", "enableLmq", "enableMultiDispatch", "enablePropertyFilter", "metricsExporterType",
         "metricsPromExporterHost", "metricsPromExporterPort", "recallMessageEnable", "registerNameServerPeriod", "slaveReadEnable",
-        "timerEnableRetryUntilSuccess", "commitLogRecoverMaxNum",
+        "timerEnableRetryUntilSuccess", "commitLogRecoverMaxNum", "authenticationEnabled", "authenticationMetadataProvider",
+        "authorizationEnabled", "authorizationMetadataProvider",
     ];
 
-    private static readonly string[] OfSynchronousMasters =
-    [
-        "enableAutoInSyncReplicas", "enableSlaveActingMaster", "haHousekeepingInterval", "inSyncReplicas", "skipPreOnline", "slaveTimeout",
-        "totalReplicas",
-    ];
+    private static readonly string[] OfSynchronousMasters = ["inSyncReplicas", "slaveTimeout", "totalReplicas"];
 
     private readonly TemporaryFolder _folder = new();
 
@@ -51,11 +48,9 @@ public sealed class HostFilesTests : IDisposable
             var expected = Effective($"2m-2s-sync/{host}/{name}.properties");
             AssertKeeps(expected, written, expected["brokerRole"] == "SYNC_MASTER" ? OfSynchronousMasters : []);
             Assert.Equal((host, host, null), (written.Get("brokerIP1"), written.Get("brokerIP2"), written.Get("maxMessageSize")));
-            // Without the other host, each master is without its slave.
             Assert.Equal(
-                expected["brokerRole"] == "SYNC_MASTER" ? ("2", "2", "true", "true") : default,
-                (written.Get("totalReplicas"), written.Get("inSyncReplicas"), written.Get("enableAutoInSyncReplicas"),
-                    written.Get("enableSlaveActingMaster")));
+                expected["brokerRole"] == "SYNC_MASTER" ? ("2", "2") : default,
+                (written.Get("totalReplicas"), written.Get("inSyncReplicas")));
         }
         Assert.Equal(
             ["broker-a.properties", "broker-b-s.properties", "namesrv-1.conf", "rmq-proxy.json"],
@@ -94,7 +89,8 @@ public sealed class HostFilesTests : IDisposable
     [Fact]
     public void Three_hosts_have_a_controller_and_a_node_of_the_group_each()
     {
-        Published.To(_folder["out"], ["--topology", "controller", "--publish", "hosts", "--hosts", Reference + ",172.17.160.30"]);
+        Published.To(_folder["out"],
+            ["--topology", "controller", "--image-tag", "5.5.0", "--publish", "hosts", "--hosts", Reference + ",172.17.160.30"]);
         const string Controllers = "172.17.160.28:9886;172.17.160.29:9886;172.17.160.30:9886";
         for (var i = 0; i < 3; i++)
         {
@@ -113,7 +109,7 @@ public sealed class HostFilesTests : IDisposable
     [Fact]
     public void Publishing_twice_gives_the_same_bytes()
     {
-        string[] args = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3"];
+        string[] args = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3", "--accounts", "false"];
         Published.To(_folder["one"], args);
         Published.To(_folder["two"], args);
         Assert.Equal(Published.Files(_folder["one"]), Published.Files(_folder["two"]));
@@ -131,14 +127,18 @@ public sealed class HostFilesTests : IDisposable
                 $"rocketmq is written to {_folder["out"]}:",
                 "  10.0.0.1: namesrv-1 (NAMESRV), broker-a (SYNC_MASTER), broker-b-s (SLAVE), proxy (PROXY)",
                 "  10.0.0.2: namesrv-2 (NAMESRV), broker-a-s (SLAVE), broker-b (SYNC_MASTER), proxy (PROXY)",
-                $"next: read {_folder["out"]}/README.md, copy each folder to its host and run its install.sh and start.sh",
+                $"next: read {_folder["out"]}/README.md, copy each folder to its host and run its install.sh and start.sh, "
+                    + "then setup.sh on one host",
             ],
             said.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries) is [var title, var one, var two, .., var next]
                 ? [title, one, two, next]
                 : Array.Empty<string>()
         );
         Assert.Equal(
-            [".gitattributes", ".rocketaspire-files", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml", "rocketmq-record.yml"],
+            [
+                ".gitattributes", ".gitignore", ".rocketaspire-files", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml",
+                "rocketmq-record.yml", "secrets.env", "topics.yml",
+            ],
             Directory.EnumerateFileSystemEntries(_folder["out"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
     }

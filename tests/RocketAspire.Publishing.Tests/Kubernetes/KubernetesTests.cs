@@ -38,7 +38,7 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("single", "broker-a 1, namesrv 1")]
     public void Each_group_is_a_set_with_a_pod_a_node(string topology, string sets)
     {
-        var cluster = new Manifests(_folder, "--topology", topology);
+        var cluster = new Manifests(_folder, "--topology", topology, "--image-tag", "5.5.0");
         Assert.Equal(sets, string.Join(", ", cluster.Of<V1StatefulSet>().Select(s => $"{s.Name()} {s.Spec.Replicas}")));
         Assert.Equal(["dashboard", "proxy"], cluster.Of<V1Deployment>().Select(d => d.Name()));
         Assert.Equal(cluster.All.Count, cluster.All.Select(o => (o.Kind, o.Name())).Distinct().Count());
@@ -60,7 +60,7 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("controller")]
     public void Ports_mounts_and_probes_fit_together(string topology)
     {
-        var cluster = new Manifests(_folder, "--topology", topology);
+        var cluster = new Manifests(_folder, "--topology", topology, "--image-tag", "5.5.0", "--accounts", "false");
         foreach (var (name, _, template, set) in cluster.Pods)
         {
             var pod = template.Spec;
@@ -151,7 +151,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void Each_pod_with_a_controller_has_a_file_of_its_own()
     {
-        var cluster = new Manifests(_folder, "--topology", "controller");
+        var cluster = new Manifests(_folder, "--topology", "controller", "--image-tag", "5.5.0");
         var data = cluster.Named<V1ConfigMap>("namesrv").Data;
         Assert.Equal(["namesrv-0.conf", "namesrv-1.conf", "namesrv-2.conf"], data.Keys);
         Assert.Equal(["n0", "n1", "n2"], data.Values.Select(static text => PropertiesFile.Parse(text).Get("controllerDLegerSelfId")));
@@ -167,7 +167,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void The_kustomization_names_each_file()
     {
-        var cluster = new Manifests(_folder);
+        var cluster = new Manifests(_folder, "--accounts", "false");
         var lines = File.ReadAllLines(Path.Combine(cluster.Folder, "kustomization.yaml"));
         Assert.Equal(
             Directory
@@ -177,7 +177,7 @@ public sealed class KubernetesTests : IDisposable
                 .Order(StringComparer.Ordinal),
             lines.SkipWhile(l => l != "resources:").Skip(1).Select(l => l[4..]).Order(StringComparer.Ordinal)
         );
-        Published.To(_folder["again"], ["--publish", "kubernetes"]);
+        Published.To(_folder["again"], ["--publish", "kubernetes", "--accounts", "false"]);
         Assert.Equal(Published.Files(cluster.Folder), Published.Files(_folder["again"]));
     }
 

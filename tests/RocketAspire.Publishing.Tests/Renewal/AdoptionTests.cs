@@ -169,14 +169,14 @@ public sealed class AdoptionTests : IDisposable
     [Fact]
     public void A_plan_without_the_adopted_settings_is_refused()
     {
-        Write("10.0.0.1/a.conf", Broker("broker-a") + "fileReservedTime=720\n");
+        Write("10.0.0.1/a.conf", Broker("broker-a") + "maxMessageSize=65536\n");
         var adopted = Adopt(_folder["files"], "5.3.3");
         var request = new PublishRequest(PublishTarget.Hosts, "out", [], null, 0).Into(FormerFolder.Of(adopted.Record));
 
         AdoptedCluster.CheckKept(request, adopted.Plan);
         var refusal = Assert.Throws<RocketMQSettingException>(() => AdoptedCluster.CheckKept(request, ClusterPlan.Named("single", "c")!));
 
-        Assert.Contains("change fileReservedTime", refusal.Message);
+        Assert.Contains("change maxMessageSize", refusal.Message);
     }
 
     private static AdoptedCluster Adopt(string files, string? release) => new(HandWrittenFiles.Read(files, release));

@@ -25,8 +25,8 @@ public sealed class HostReplacementTests : IDisposable
     public void The_folder_is_that_of_a_cluster_which_always_had_the_new_address_and_stays_so(string topology)
     {
         var plan = ClusterPlan.Named(topology, "c")!;
-        new PlanPublisher(_folder["expected"], "hosts") { Hosts = After }.Publish(plan);
-        _publisher.Publish(plan);
+        new PlanPublisher(_folder["expected"], "hosts") { Hosts = After }.Publish(plan, "image-tag=5.5.0");
+        _publisher.Publish(plan, "image-tag=5.5.0");
         _publisher.Hosts = After;
 
         var summary = _publisher.Publish(plan, Switch);

@@ -6,7 +6,7 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
-/// <summary>Publishes plans into one folder, again and again, without the cost of an AppHost.</summary>
+/// <summary>Publishes plans into one folder, again and again, without the cost of an AppHost. A plan without accounts is open.</summary>
 /// <param name="kind">hosts, compose or kubernetes.</param>
 internal sealed class PlanPublisher(string folder, string kind)
 {
@@ -30,7 +30,7 @@ internal sealed class PlanPublisher(string folder, string kind)
         string[] all = ["publish=" + kind, "output-path=" + folder, .. kind == "hosts" ? ["hosts=" + Hosts] : (string[])[], .. switches];
         var request = PublishRequest.From(RocketMQSettings.Read(
             [.. all.Select(static one => one.Split('=', 2)).Select(static pair => new GivenSetting(pair[0], "--" + pair[0], pair[1]))]))!;
-        request = request with { CarriesFiles = CarriesFiles };
+        request = request with { CarriesFiles = CarriesFiles, Accounts = request.Accounts ?? (plan.Access is null ? false : null) };
         var said = new StringWriter();
         PublishedOutput.Write(folder, folder, [("rocketmq", former => PublishedCluster.Make(request.Into(former), plan))], said);
         return said.ToString();
@@ -43,6 +43,14 @@ internal sealed class PlanPublisher(string folder, string kind)
         var refusal = Assert.Throws<RocketMQSettingException>(() => Publish(plan, switches));
         Assert.Equal(before, Published.Files(folder));
         return refusal.Message;
+    }
+
+    /// <summary>Makes the record one that an earlier version has written.</summary>
+    public void EditRecord(string text, string replacement)
+    {
+        var file = Path.Combine(folder, RecordFile.Name);
+        Assert.Contains(text, File.ReadAllText(file));
+        File.WriteAllText(file, File.ReadAllText(file).Replace(text, replacement, StringComparison.Ordinal));
     }
 
     /// <summary>Makes the folder one of a release that wrote neither record nor list.</summary>

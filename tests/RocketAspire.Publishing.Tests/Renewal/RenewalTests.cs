@@ -46,7 +46,7 @@ public sealed class RenewalTests : IDisposable
         if (isUnrecorded) publisher.ForgetRecord();
         publisher.Hosts = "10.0.0.4,10.0.0.3,10.0.0.2,10.0.0.1";
 
-        Assert.Contains("10.0.0.4 has no name server or broker", publisher.Publish(Usual));
+        Assert.Contains("10.0.0.4 has no name server or broker", publisher.Publish(Usual, PlanPublisher.AsWithoutRecord));
         publisher.Publish(Usual with { Groups = ClusterPlan.MasterSlave(3, 1, Replication.Sync) });
 
         Assert.Empty(places.Except(publisher.Places()));
@@ -151,8 +151,8 @@ public sealed class RenewalTests : IDisposable
         publisher.Publish(Usual with { NameServers = 3 });
 
         var summary = publisher.Publish(
-            Usual with { NameServers = 3, Groups = [.. Usual.Groups, new ControllerGroup("broker-c", 3)] }, "claim-size=100Gi",
-                "claim-class=fast");
+            Usual with { NameServers = 3, Groups = [.. Usual.Groups, new ControllerGroup("broker-c", 3)] },
+            "claim-size=100Gi", "claim-class=fast", "image-tag=5.5.0");
 
         Assert.Contains("data-namesrv-2 keep 1Gi", summary);
         Assert.Contains("data-broker-b-1 keep 20Gi", summary);
@@ -161,9 +161,22 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
-    public void A_renamed_Compose_folder_needs_the_name_of_its_project()
+    public void A_new_Compose_folder_keeps_its_volumes_under_another_name()
     {
         new PlanPublisher(Out, "compose").Publish(Usual);
+        Directory.Move(Out, _folder["moved"]);
+
+        Assert.Contains("nothing changes", new PlanPublisher(_folder["moved"], "compose").Publish(Usual));
+        Assert.Contains("\nname: out\n", File.ReadAllText(_folder["moved/docker-compose.yml"]));
+    }
+
+    [Fact]
+    public void A_renamed_Compose_folder_that_names_no_project_needs_that_name()
+    {
+        var first = new PlanPublisher(Out, "compose");
+        first.Publish(Usual);
+        first.EditRecord("projectIsPinned: true\n", "");
+        first.Publish(Usual);
         Assert.DoesNotContain("\nname:", File.ReadAllText(Path.Combine(Out, "docker-compose.yml")));
         Directory.Move(Out, _folder["moved"]);
         var publisher = new PlanPublisher(_folder["moved"], "compose");

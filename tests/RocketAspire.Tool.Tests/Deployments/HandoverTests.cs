@@ -29,7 +29,8 @@ public sealed class HandoverTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "compose", "--topology", "controller", "--proxy", "false", "--output-path", _folder.Path);
+        await ToolRun.OfAsync("publish", "compose", "--topology", "controller", "--image-tag", "5.5.0", "--proxy", "false",
+            "--output-path", _folder.Path);
         var folder = FormerFolder.Open(_folder.Path);
         _nodes = new(folder.Record!);
         _controllers = new(folder.Record!, _nodes);

@@ -25,7 +25,8 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--proxy", "false", "--output-path", _folder["out"]);
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--proxy", "false", "--accounts", "false",
+            "--output-path", _folder["out"]);
         await StartNodesAsync();
         WriteStore(Slave, 'a', LogEnd);
     }

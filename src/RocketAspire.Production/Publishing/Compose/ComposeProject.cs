@@ -5,8 +5,8 @@ namespace RocketAspire.Production.Publishing.Compose;
 
 /// <summary>The name of a Compose project. Volumes are named after it, so a project with another name is an empty cluster.</summary>
 /// <remarks>
-/// The file names its project only when the user asks for it. A pipeline may copy the output to a folder of another name, and a name that
-/// publishing chose would cut that deployment off from its volumes.
+/// A new folder names its project in the file. One that was published without the name stays so until the user gives it, because its
+/// files may run from a folder of another name.
 /// </remarks>
 internal static class ComposeProject
 {
@@ -46,6 +46,7 @@ internal static class ComposeProject
         }
 
         if (given is not null) return (given, true);
+        if (former.Record is null) return (usual.Length > 0 ? usual : "rocketmq", true);
         return recorded is null || recorded == usual ? (usual, false) : throw new RocketMQSettingException(
             $"the cluster was published as the Compose project {recorded}, but in this folder Compose takes {usual} and its volumes; "
             + "publish with --compose-project NAME, and give the name that docker compose ls shows for the running cluster");

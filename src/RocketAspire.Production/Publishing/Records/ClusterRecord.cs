@@ -4,6 +4,13 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
 
+/// <summary>The program that publishes a folder.</summary>
+internal enum Publisher
+{
+    AppHost,
+    Tool,
+}
+
 /// <summary>What a published folder deploys: its release, and each node's place, store and settings. It has no secret.</summary>
 /// <param name="Name">The name of the plan, which Kubernetes has in its selectors.</param>
 /// <param name="Nodes">Retired ones included.</param>
@@ -34,6 +41,12 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
 
     /// <summary>Whether the start scripts have the <see cref="OffsetsRepair"/>.</summary>
     public bool RepairsOffsets { get; init; }
+
+    /// <summary>Whether the user has chosen to do without that repair, also on a later release that needs it.</summary>
+    public bool IsRepairTurnedOff { get; init; }
+
+    /// <summary>Null after an adoption, and in a record of version 0.5.0 or earlier.</summary>
+    public Publisher? Publisher { get; init; }
 
     /// <summary>Null: the usual heaps.</summary>
     public string? Heap { get; init; }
@@ -66,6 +79,9 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
 
     /// <summary>Counts the changes of the secrets that nodes read. A hash would let a reader of the record test guesses.</summary>
     public int SecretsRevision { get; init; }
+
+    /// <summary>Whether brokers may still know only an earlier account of the nodes, although they are to get a new one.</summary>
+    public bool RotatesSecret => Secrets.Contains(PublishedSecrets.FormerKeyVariable) && Secrets.Contains(PublishedSecrets.KeyVariable);
 
     /// <summary>The nodes that are to run.</summary>
     public IEnumerable<RecordedNode> Active => Nodes.Where(static node => !node.IsRetired);

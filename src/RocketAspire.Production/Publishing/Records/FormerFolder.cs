@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Input;
@@ -70,6 +72,14 @@ internal sealed record FormerFolder(string Path)
     public FormerFolder WithoutRecord() => this with { Record = null };
 
     public FormerFolder With(ClusterRecord record) => this with { Record = record };
+
+    /// <summary>The topics, groups and accounts of the last publish; null when it has declared none.</summary>
+    /// <exception cref="RocketMQSettingException">Their file can't be read.</exception>
+    public DeclarationSet? ReadDeclarations()
+    {
+        var file = System.IO.Path.Combine(Path, Publication.TopicsName);
+        return Record is null || IsAdopted || !File.Exists(file) ? null : TopicsFile.Read(file, file);
+    }
 
     /// <summary>Null when the folder lacks the file.</summary>
     public string? TextOf(string name)

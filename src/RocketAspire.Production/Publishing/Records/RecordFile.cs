@@ -20,6 +20,9 @@ internal static class RecordFile
     /// <inheritdoc cref="EnvironmentMark"/>
     private const string ReplacedMark = "# Replaced host: ";
 
+    /// <inheritdoc cref="EnvironmentMark"/>
+    private const string PublisherMark = "# Published by: ";
+
     private const string Header = """
         # The cluster that this folder deploys. The next publish, rocketmq verify and rocketmq restart read this file, so keep it
         # with the folder and under version control. It contains no secret. Don't edit it: change the AppHost and publish again.
@@ -52,9 +55,10 @@ internal static class RecordFile
     {
         var common = record.Nodes.Where(static node => !node.IsNameServer).Select(OwnSettings).Aggregate(Enumerable.Intersect).ToList();
         var homes = record.Hosts.Where(record.Homes.ContainsKey).Select(host => (host, (object?)record.Homes[host]));
+        var publisher = record.Publisher is null ? "" : $"{PublisherMark}{record.Publisher}\n";
         var environment = record.Environment is null ? "" : $"{EnvironmentMark}{record.Environment}\n";
         var replaced = string.Concat(record.ReplacedHosts.Select(static pair => $"{ReplacedMark}{pair.Key}={pair.Value}\n").Order());
-        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + environment + replaced + Yaml.Write(Map(
+        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + publisher + environment + replaced + Yaml.Write(Map(
             ("version", 1),
             ("name", record.Name),
             ("kind", RocketMQSettings.PublishTargets[(int)record.Target]),
@@ -68,7 +72,7 @@ internal static class RecordFile
             ("proxies", OrNull(record.Proxies)),
             ("proxyRevision", record.ProxyRevision),
             ("dashboard", record.HasDashboard ? true : null),
-            ("offsetsRepair", record.RepairsOffsets ? true : null),
+            ("offsetsRepair", record.RepairsOffsets || record.IsRepairTurnedOff ? record.RepairsOffsets : null),
             ("heap", record.Heap),
             ("brokerCpus", record.BrokerCpus),
             ("proxyAddress", record.ProxyAddress),
@@ -122,24 +126,25 @@ internal static class RecordFile
             ProxyRevision = root.Text("proxyRevision"),
             HasDashboard = root.Truth("dashboard") == true,
             RepairsOffsets = root.Truth("offsetsRepair") == true,
+            IsRepairTurnedOff = root.Truth("offsetsRepair") == false,
+            Publisher = Enum.TryParse<Publisher>(Marked(text, PublisherMark).FirstOrDefault(), out var publisher) ? publisher : null,
             Heap = ReadHeap(root),
             BrokerCpus = root.Number("brokerCpus", 1, int.MaxValue),
             ProxyAddress = root.Text("proxyAddress"),
             SharesMachines = root.Truth("sharedMachines") == true,
-            Environment = ReadEnvironment(text),
+            Environment = Marked(text, EnvironmentMark).FirstOrDefault()?.ToLowerInvariant(),
             ReplacedHosts = ReadReplacedHosts(text),
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };
     }
 
-    private static string? ReadEnvironment(string text) => text.Split('\n', StringSplitOptions.TrimEntries)
-        .FirstOrDefault(static line => line.StartsWith(EnvironmentMark, StringComparison.Ordinal))
-        ?[EnvironmentMark.Length..].Trim().ToLowerInvariant();
+    /// <summary>The rest of each comment that begins with the mark.</summary>
+    private static IEnumerable<string> Marked(string text, string mark) => text.Split('\n', StringSplitOptions.TrimEntries)
+        .Where(line => line.StartsWith(mark, StringComparison.Ordinal)).Select(line => line[mark.Length..].Trim());
 
-    private static Dictionary<string, string> ReadReplacedHosts(string text) => text.Split('\n', StringSplitOptions.TrimEntries)
-        .Where(static line => line.StartsWith(ReplacedMark, StringComparison.Ordinal))
-        .Select(static line => line[ReplacedMark.Length..].Split('=', StringSplitOptions.TrimEntries))
+    private static Dictionary<string, string> ReadReplacedHosts(string text) => Marked(text, ReplacedMark)
+        .Select(static line => line.Split('=', StringSplitOptions.TrimEntries))
         .DistinctBy(static pair => pair[0]).ToDictionary(static pair => pair[0], static pair => pair[^1]);
 
     private static ApacheRelease? ReadRelease(YamlFields root)

@@ -33,6 +33,8 @@ internal sealed class Recorder(Publication cluster)
             SharesMachines = _request.SharesMachines,
             HasDashboard = _request.HasDashboard,
             RepairsOffsets = cluster.RepairsOffsets,
+            IsRepairTurnedOff = !_request.WantsOffsetsRepair,
+            Publisher = _request.Publisher,
             Heap = _request.Containers.IsHeapChosen ? _request.Containers.Heap : null,
             BrokerCpus = _request.BrokerCpus,
             ProxyAddress = _request.ProxyAddress,

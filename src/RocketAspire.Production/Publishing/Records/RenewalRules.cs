@@ -169,8 +169,8 @@ internal static class RenewalRules
     /// <summary>A deployed topic stays when the plan drops it, and only a release with Lite topics delivers its unread messages.</summary>
     private static IEnumerable<string> OfLiteTopics(PublishRequest request)
     {
-        if (request.Release?.HasLiteTopics != false || request.Former.TextOf(Publication.TopicsName) is null) return [];
-        var deployed = TopicsFile.Read(Path.Combine(request.Former.Path, Publication.TopicsName), Publication.TopicsName).Topics ?? [];
+        if (request.Release?.HasLiteTopics != false) return [];
+        var deployed = request.Former.ReadDeclarations()?.Topics ?? [];
         return deployed.Where(static topic => topic.IsLite).Select(topic =>
             $"RocketMQ {request.Release} can't deliver the Lite topics of {topic.Name}; let their groups finish, delete the topic, and "
             + "publish without it before you change the release");

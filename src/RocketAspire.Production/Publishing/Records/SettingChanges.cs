@@ -23,8 +23,8 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
 
     private static string? ReasonFor(string key) => key switch
     {
-        "enableAutoInSyncReplicas" or "enableSlaveActingMaster" or "skipPreOnline" or "haHousekeepingInterval" =>
-            "each group has a node on one host, and sends must go on without that host",
+        _ when ProductionSettings.IsForLoneMaster(key) => "enableAutoInSyncReplicas needs it",
+        ProductionSettings.RecoveredFiles => "a rebuilt broker would hide all but its last ten log files",
         "inSyncReplicas" => "from RocketMQ 5 on, a SYNC_MASTER waits for its slave only with it",
         "totalReplicas" => "it counts the nodes of the group",
         "slaveTimeout" => "a master must answer before its producer gives up",
@@ -99,6 +99,8 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
         if (value is null && !string.IsNullOrEmpty(newDefault)) note += $"; the default is {newDefault}";
         var isGenerated = value is not null && !chosen.Contains(key);
         if (isGenerated && ReasonFor(key) is { } reason) note += $"; why: {reason}";
+        var endsLoneMaster = value is null && ProductionSettings.IsForLoneMaster(key);
+        if (endsLoneMaster) note += "; why: a synchronous master acknowledges only with its slave";
         return ($"{was ?? "default"} → {value ?? "default"}", note);
     }
 }

@@ -149,8 +149,8 @@ group() {
 # user NAME TYPE SECRET
 user() { printf '%s %s %s\n' "$1" "$2" "$3" >>"$work/users"; }
 
-# allow USER ACTIONS RESOURCES
-allow() { printf 'User:%s %s %s\n' "$1" "$2" "$3" >>"$work/policies"; }
+# allow USER ACTIONS RESOURCES [Allow|Deny ADDRESSES]
+allow() { printf 'User:%s %s %s %s %s\n' "$1" "$2" "$3" "${4:-Allow}" "${5:-}" >>"$work/policies"; }
 
 # read_table topic|group BROKER: writes the rows NAME FIELD VALUE to the file KIND-BROKER. A value is JSON, except that of +ATTRIBUTE.
 read_table() {
@@ -332,7 +332,7 @@ set_users() {
   run_steps || { plan_users && run_steps; } || fail "the users are not on all brokers"
 }
 
-# Policies that deny, or that concern neither a topic nor a group, are an operator's and stay. So do the addresses of a policy.
+# Undeclared policies that deny, or that concern neither a topic nor a group, are an operator's and stay. So do undeclared addresses.
 plan_policies() {
   list listAcl
   for broker in $brokers; do
@@ -350,18 +350,19 @@ plan_policies() {
       }
       part == "listed" {
         gsub(/, /, ","); gsub(/\[\]/, "null"); gsub(/\[|\]/, "")
-        if ($2 == "Custom") { actions[$1 " " $3] = $4; from[$1 " " $3] = $5 == "null" ? "" : " -i " $5; decision[$1 " " $3] = $6 }
+        if ($2 == "Custom") { actions[$1 " " $3] = $4; from[$1 " " $3] = $5 == "null" ? "" : $5; decision[$1 " " $3] = $6 }
         next
       }
       {
         users[$1]
         for (n = split($3, resources, ","); n; n--) {
           wanted[key = $1 " " resources[n]]
-          allowed = key in decision && decision[key] == "Allow"
-          granted = allowed && keeps ? both($2, actions[key]) : $2
+          agrees = key in decision && decision[key] == $4
+          granted = agrees && keeps && $4 == "Allow" ? both($2, actions[key]) : $2
+          sources = $5 != "" ? $5 : from[key]
           if (granted != $2) print key >>kept
-          if (allowed && same(granted, actions[key])) continue
-          step = "updateAcl -s " $1 " -a " granted " -d Allow" from[key]
+          if (agrees && same(granted, actions[key]) && same(sources, from[key])) continue
+          step = "updateAcl -s " $1 " -a " granted " -d " $4 (sources != "" ? " -i " sources : "")
           lacks[step] = lacks[step] "," resources[n]
         }
       }

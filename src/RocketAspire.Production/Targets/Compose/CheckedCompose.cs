@@ -91,7 +91,7 @@ internal sealed class CheckedCompose(ComposeTarget target, IDeployContext contex
 
         var before = "";
         // Restarted nodes sign with the new account, so the others must know it first.
-        if (Cluster.Record.Secrets.Contains(PublishedSecrets.FormerKeyVariable))
+        if (Cluster.Record.RotatesSecret)
         {
             before = $"run {engine.Program} compose -f {{folder}}/{ComposePublisher.FileName} run --rm --no-deps "
                 + $"-e {DeployTarget.KeepsRightsVariable}=yes {ComposePublisher.Setup}, ";

@@ -141,8 +141,7 @@ internal sealed class CheckedKubernetes(
         if (outdated.Count == 0) return;
 
         // Restarted nodes sign with the new account, so the others must know it first.
-        var changesAccount = Cluster.Record.Secrets.Contains(PublishedSecrets.FormerKeyVariable);
-        if (changesAccount && HasSetup) await target.SetUpAsync(context, keepsRights: true).ConfigureAwait(false);
+        if (Cluster.Record.RotatesSecret && HasSetup) await target.SetUpAsync(context, keepsRights: true).ConfigureAwait(false);
 
         var options = site.Options.Length == 0 ? "" : " --with " + site.Kubectl.AsArgument();
         throw MustRestart(outdated, "", options);

@@ -250,7 +250,8 @@ internal sealed class ClusterLife : IAsyncDisposable
     {
         var builder = DistributedApplicationTestingBuilder.Create(
             [.. _site.PublishSwitches(_hasNewGroup), "--output-path", _site.Output, "--heap", Heap, .. switches]);
-        var cluster = builder.AddRocketMQ("rocketmq").WithNameServers(2).WithBrokerSetting("maxMessageSize", "65536");
+        var cluster = builder.AddRocketMQ("rocketmq").WithNameServers(2).WithBrokerSetting("maxMessageSize", "65536")
+            .PublishWithoutAccounts();
         foreach (var group in _hasOldGroups ? OldGroups : []) cluster.WithMasterSlaveGroup(group, 1, Replication.Sync);
         // The brokers keep users, but demand none, because the clients have started without accounts.
         if (_site.IsUpgraded)

@@ -68,6 +68,15 @@ esac
 if [ -n "$lacks" ] && grep -qiE "^($lacks)=true" "$here"/conf/*; then
   die "RocketMQ $release would ignore the accounts of these settings; publish again with --image-tag $release"
 fi
+# Publishing refuses this when it knows the release. A proxy that runs so already may go on.
+case "$(cat "$here/release.txt") $release" in
+  ' 5.3.'*)
+    checks='"authorizationEnabled": true'
+    if grep -qs "$checks" "$here/conf/rmq-proxy.json" && ! grep -qs "$checks" "$etc/rmq-proxy.json"; then
+      die "with accounts, the proxy of RocketMQ $release gives gRPC consumers no messages; publish again with --image-tag $release"
+    fi
+    ;;
+esac
 # Without inSyncReplicas, which RocketMQ 4 doesn't have, a synchronous master of RocketMQ 5 waits for no slave.
 case "$(cat "$here/release.txt") $release" in
   4.*' '5.*) die "these settings are for RocketMQ 4, and $release could lose messages with them; publish again with --image-tag $release" ;;

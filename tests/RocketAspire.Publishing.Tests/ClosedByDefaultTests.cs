@@ -1,0 +1,129 @@
+using RocketAspire.Hosting;
+using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Tests;
+
+/// <summary>Which publishes of an AppHost have accounts.</summary>
+public sealed class ClosedByDefaultTests : IDisposable
+{
+    private const string Hosts = "hosts --hosts 10.0.0.1,10.0.0.2";
+
+    private readonly TemporaryFolder _folder = new();
+
+    public static TheoryData<string> Reached => [Hosts, "kubernetes", "compose --host 10.0.0.1"];
+
+    private FormerFolder Folder => FormerFolder.Open(_folder["out"]);
+
+    private IEnumerable<bool> Closed => Folder.Record!.Active.Where(static node => !node.IsNameServer)
+        .Select(static node => node.Broker!.HasUsers || node.Settings.Get("aclEnable") == "true").Distinct();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Reached))]
+    public void A_new_cluster_that_others_reach_has_accounts_and_keeps_their_secrets(string target)
+    {
+        var summary = Publish(target, WithShop);
+        var files = Published.Files(_folder["out"]);
+
+        Assert.Equal([true], Closed);
+        Assert.Contains("account service-shop (ROCKETMQ_SERVICE_SHOP_SECRET): may send to Refunds, and consume Orders as parcels", summary);
+        Assert.Matches(@"(?s)secrets are in \S*\.env.*connect a service with NameServers=.*WithAuthentication\(\) in an AppHost", summary);
+        Assert.DoesNotContain(Folder.Secrets["ROCKETMQ_SERVICE_SHOP_SECRET"], summary);
+        Assert.Contains("nothing changes", Publish(target, WithShop));
+        Assert.Equal(files, Published.Files(_folder["out"]));
+    }
+
+    [Theory]
+    [MemberData(nameof(Reached))]
+    public void An_open_cluster_needs_the_switch_or_the_call_once_and_stays_open(string target)
+    {
+        Assert.Contains("NO ACCOUNTS", Publish(target, static cluster => cluster.WithAuthentication().PublishWithoutAccounts()));
+        Assert.Contains("nothing changes", Publish(target));
+        Assert.Equal([false], Closed);
+        Assert.Empty(Folder.Secrets);
+
+        Assert.Contains("plan an outage", Publish(target + " --accounts true"));
+        Assert.Equal([true], Closed);
+    }
+
+    [Theory]
+    [InlineData("compose")]
+    [InlineData(Hosts)]
+    [InlineData(Hosts + " --image-tag 4.9.8")]
+    public void Accounts_stay_without_the_call_and_go_only_with_the_switch(string target)
+    {
+        Publish(target, static cluster => WithShop(cluster.WithAuthentication()));
+        var secrets = Folder.Secrets;
+
+        Assert.Contains("nothing changes", Publish(target, WithShop));
+        Assert.Equal(secrets, Folder.Secrets);
+
+        Assert.Contains("ALL ACCOUNTS ARE REMOVED", Publish(target + " --accounts false", WithShop));
+        Publish(target, WithShop);
+        Assert.Equal([false], Closed);
+        // The restart that opens the brokers still needs it.
+        Assert.Equal(secrets[PublishedSecrets.SecretVariable], Folder.Secrets[PublishedSecrets.FormerSecretVariable]);
+    }
+
+    [Fact]
+    public void A_Compose_cluster_on_loopback_is_open_until_its_user_decides_for_other_machines()
+    {
+        Publish("compose");
+        Assert.Equal([false], Closed);
+
+        Assert.Contains("other machines would reach broker-a, ", Refusal("compose --host 10.0.0.1"));
+        Publish("compose --host 10.0.0.1 --accounts false");
+        Assert.Contains("nothing changes", Publish("compose --host 10.0.0.1"));
+    }
+
+    [Fact]
+    public void Accounts_of_own_settings_get_no_others_and_do_not_vanish_with_their_lines()
+    {
+        const string Target = Hosts + " --image-tag 4.9.8";
+        Assert.Contains("reach broker-a-s, broker-b, broker-b-s without", Refusal(Target, Own("broker-a")));
+
+        Publish(Target, Own(null));
+        Assert.Empty(Folder.Secrets);
+
+        Assert.Contains("demands accounts, and broker-a, ", Refusal(Target));
+        Assert.Contains("aclEnable: the cluster's generated accounts set it", Refusal(Target + " --accounts true", Own(null)));
+
+        static Action<IResourceBuilder<RocketMQClusterResource>> Own(string? node) => one => one.WithBrokerSetting("aclEnable", "true", node);
+    }
+
+    [Theory]
+    [InlineData("--proxy false")]
+    [InlineData("--accounts false")]
+    [InlineData("--image-tag 5.5.0")]
+    public void A_release_whose_proxy_would_withhold_messages_is_refused_with_choices_that_work(string choice)
+    {
+        const string Target = Hosts + " --image-tag 5.3.3";
+        Assert.Matches("gRPC consumers no messages.*--image-tag.*--proxy false.*--accounts false", Refusal(Target));
+
+        Assert.DoesNotContain("gRPC consumers get no messages", Publish($"{Target} {choice}"));
+    }
+
+    [Fact]
+    public void A_cluster_that_has_such_a_proxy_already_can_be_published_again()
+    {
+        Publish(Hosts);
+
+        Assert.Contains("gRPC consumers get no messages", Publish(Hosts + " --image-tag 5.3.3"));
+    }
+
+    private static void WithShop(IResourceBuilder<RocketMQClusterResource> cluster)
+    {
+        var parcels = cluster.AddConsumerGroup("parcels").WithSubscription(cluster.AddTopic("orders", "Orders"));
+        var shop = cluster.ApplicationBuilder.AddExecutable("shop", "shop", ".");
+        shop.WithReference(cluster.AddTopic("refunds", "Refunds")).WithReference(parcels);
+    }
+
+    private string Publish(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
+        Published.To(_folder["out"], ["--publish", .. target.Split(' ')], shape);
+
+    private string Refusal(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
+        Assert.Throws<RocketMQSettingException>(() => Publish(target, shape)).Message;
+}
