@@ -106,6 +106,18 @@ public sealed class ClosedByDefaultTests : IDisposable
         Assert.DoesNotContain("gRPC consumers get no messages", Publish($"{Target} {choice}"));
     }
 
+    [Theory]
+    [InlineData("--image-tag 5.5.0")]
+    [InlineData("--accounts false")]
+    [InlineData("--topology 2m-noslave")]
+    public void Replicas_that_would_copy_no_offsets_behind_the_gateway_of_Compose_are_refused(string choice)
+    {
+        const string Target = "compose --host 10.0.0.1 --image-tag 4.9.8";
+        Assert.Matches("copy no consumer offsets.*--image-tag.*--host.*--accounts false", Refusal(Target));
+
+        Assert.Contains("is written", Publish($"{Target} {choice}"));
+    }
+
     [Fact]
     public void A_cluster_that_has_such_a_proxy_already_can_be_published_again()
     {

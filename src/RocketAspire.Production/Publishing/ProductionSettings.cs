@@ -76,6 +76,11 @@ internal static class ProductionSettings
             yield return ("enableMultiDispatch", "true");
         }
 
+        // Hosts that name no release install users only on 5.3 or later, which has these names. A running cluster keeps its own.
+        var retryTopics = BrokerConf.EnableRetryTopicV2.Name;
+        var isRecent = request.Release is null && request.Target == PublishTarget.Hosts && topology.Brokers.All(static one => one.HasUsers);
+        if (isRecent && recorded.All(node => node.Settings.Get(retryTopics) == "true")) yield return (retryTopics, "true");
+
         // No store has that many. An ordinary start reads no more for it, because it stops at the last file that the queues know.
         yield return (RecoveredFiles, "1000000000");
         yield return ("metricsExporterType", "PROM");

@@ -21,7 +21,7 @@ public sealed class HostFilesTests : IDisposable
         "brokerIP1", "brokerIP2", "enableLmq", "enableMultiDispatch", "enablePropertyFilter", "metricsExporterType",
         "metricsPromExporterHost", "metricsPromExporterPort", "recallMessageEnable", "registerNameServerPeriod", "slaveReadEnable",
         "timerEnableRetryUntilSuccess", "commitLogRecoverMaxNum", "authenticationEnabled", "authenticationMetadataProvider",
-        "authorizationEnabled", "authorizationMetadataProvider",
+        "authorizationEnabled", "authorizationMetadataProvider", "enableRetryTopicV2",
     ];
 
     private static readonly string[] OfSynchronousMasters = ["inSyncReplicas", "slaveTimeout", "totalReplicas"];

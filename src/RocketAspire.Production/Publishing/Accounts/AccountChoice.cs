@@ -67,7 +67,7 @@ internal static class AccountChoice
                 + $"settings of its accounts, replace them with --accounts true, or open the cluster with {Open}";
         }
 
-        var isNewlyReached = request.IsReachedByOthers && (record is null || !WasReachedByOthers(record));
+        var isNewlyReached = request.IsReachedByOthers && (record is null || !IsReachedByOthers(record));
         if (!isNewlyReached) return null;
         return $"other machines would reach {string.Join(", ", open)} without an account; publish with --accounts true, which gives "
             + $"each client an account, or with {Open}";
@@ -80,24 +80,40 @@ internal static class AccountChoice
         return record.Find(name) is { Broker: { } broker, IsRetired: false } ? !IsOpen(broker) : !IsOpen(record);
     }
 
-    private static bool WasReachedByOthers(ClusterRecord record) =>
+    private static bool IsReachedByOthers(ClusterRecord record) =>
         record.Target != PublishTarget.Compose
         || record.Active.Any(static node => node.Settings.Get(BrokerConf.BrokerIP1.Name) is not null);
 
-    /// <summary>A cluster that runs with this defect already may go on, because its users have other clients.</summary>
+    /// <summary>A cluster that runs with such a defect already may go on, because a refusal would only block its other changes.</summary>
     private static string? WhyNotOnRelease(Publication cluster)
     {
-        if (!WithholdsMessages(cluster.Record)) return null;
-        if (cluster.Request.Former.Record is { } old && WithholdsMessages(old with { Release = old.Release ?? cluster.Record.Release }))
-            return null;
-        return $"with accounts, the proxy of RocketMQ {cluster.Record.Release} gives gRPC consumers no messages and no error; choose "
-            + $"5.4 or later with WithRelease or --image-tag, leave the proxy out with --proxy false, or publish with {Open}";
+        var (old, now) = (cluster.Request.Former.Record, cluster.Record);
+        // The first pin names the release that the nodes already run.
+        var before = old is null ? null : old with { Release = old.Release ?? now.Release };
+        if (IsNew(WithholdsMessages))
+        {
+            return $"with accounts, the proxy of RocketMQ {now.Release} gives gRPC consumers no messages and no error; choose 5.4 or "
+                + $"later with WithRelease or --image-tag, leave the proxy out with --proxy false, or publish with {Open}";
+        }
+
+        if (cluster.Rules is null || !IsNew(LosesOffsets)) return null;
+        return $"with accounts and --host, the replicas of RocketMQ {now.Release} copy no consumer offsets, so a group can skip messages "
+            + $"after a failover; choose 5.3 or later with WithRelease or --image-tag, leave --host out, or publish with {Open}";
+
+        bool IsNew(Func<ClusterRecord, bool> hasDefect) => hasDefect(now) && (before is null || !hasDefect(before));
     }
 
-    private static bool WithholdsMessages(ClusterRecord record)
+    private static bool WithholdsMessages(ClusterRecord record) =>
+        record.Proxies.Count > 0 && Has(record, ReleaseDefects.PopsOfProxyRejected, ClusterTraits.Accounts);
+
+    /// <summary>A replica reaches an advertised address through the engine's gateway, which its master can't tell from a client.</summary>
+    private static bool LosesOffsets(ClusterRecord record) =>
+        record.Target == PublishTarget.Compose && IsReachedByOthers(record)
+        && Has(record, ReleaseDefects.UnsignedCopies, ClusterTraits.Accounts | ClusterTraits.Replicas);
+
+    private static bool Has(ClusterRecord record, ReleaseDefect defect, ClusterTraits needed)
     {
         var traits = PlannedDefects.TraitsOf([.. record.Active.Select(static node => node.Broker).OfType<BrokerNode>()]);
-        var isAffected = record.Release is { } release && ReleaseDefects.PopsOfProxyRejected.Affects(release);
-        return isAffected && record.Proxies.Count > 0 && traits.HasFlag(ClusterTraits.Accounts);
+        return record.Release is { } release && defect.Affects(release) && traits.HasFlag(needed);
     }
 }
