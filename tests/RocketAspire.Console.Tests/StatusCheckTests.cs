@@ -41,8 +41,9 @@ public sealed class StatusCheckTests
     [Theory]
     [InlineData(-300, "127.0.0.1:10911 −5 min")]
     [InlineData(90, "127.0.0.1:10911 +1 min 30 s")]
-    [InlineData(20, null)]
-    public void A_clock_difference_of_more_than_a_minute_is_reported(int aheadSeconds, string? told)
+    [InlineData(20, "127.0.0.1:10911 +20 s")]
+    [InlineData(2, null)]
+    public void A_clock_difference_of_more_than_two_seconds_is_reported(int aheadSeconds, string? told)
     {
         var node = new BrokerState
         {

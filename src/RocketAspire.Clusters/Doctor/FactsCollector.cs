@@ -5,6 +5,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations.Health;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -112,7 +113,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
             var before = time.GetUtcNow();
             var answer = await NodeAnswer.OfAsync(queries.RuntimeAsync(facts.Node.Address)).ConfigureAwait(false);
             if (answer.Value is not { } runtime) break;
-            facts = facts with { Runtime = runtime, ClockAhead = ClockCheck.LeastAhead(runtime, before, time.GetUtcNow()) };
+            facts = facts with { Runtime = runtime, ClockAhead = ClockRule.LeastAhead(runtime, before, time.GetUtcNow()) };
         }
 
         return facts;

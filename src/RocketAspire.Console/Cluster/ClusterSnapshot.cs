@@ -1,6 +1,7 @@
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Health;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Operations.Timelines;
 using RocketAspire.Protocol.Bodies;
@@ -99,8 +100,8 @@ public sealed record BrokerState
     /// <summary>How far the broker's clock is ahead of the console's; null when unknown.</summary>
     public TimeSpan? ClockAhead { get; init; }
 
-    /// <summary>The address and clock difference of a broker whose clock is more than a minute wrong; else null.</summary>
-    public string? WrongClock => ClockAhead?.Duration() < TimeSpan.FromMinutes(1) ? null
+    /// <summary>The address and clock difference of a broker whose clock is noticeably wrong; else null.</summary>
+    public string? WrongClock => ClockAhead?.Duration() <= ClockRule.Noticeable ? null
         : ClockAhead is { } ahead ? $"{Address} {(ahead > TimeSpan.Zero ? "+" : "−")}{Text.Format.Span(ahead.Duration())}" : null;
 
     public bool IsMaster => Id == 0;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Operations.Health;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -57,7 +57,8 @@ internal sealed class RuntimeReader(TimeProvider time)
             var answered = time.GetUtcNow();
             // A slow broker rests for as long as it has worked, so that the console doesn't keep one of its cores busy.
             var took = answered - asked;
-            return new(runtime, BrokerClock.Ahead(runtime, asked, answered), null, took > PollWait ? answered + took : null, answered);
+            var ahead = ClockRule.LeastAhead(runtime, asked, answered);
+            return new(runtime, ahead, null, took > PollWait ? answered + took : null, answered);
         }
         catch (Exception e) when (ClusterReader.IsClusterFault(e))
         {

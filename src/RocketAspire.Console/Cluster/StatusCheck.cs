@@ -1,4 +1,5 @@
 using System.Net;
+using RocketAspire.Operations.Health;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -159,7 +160,7 @@ public static class StatusCheck
                 )
             );
         }
-        else if (node.DiskUsed > 0.85)
+        else if (DiskRule.Of(node.Runtime, setting: static _ => null).State != DiskState.Sound)
         {
             findings.Add(
                 new(

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using RocketAspire.Operations.Health;
 
 namespace RocketAspire.Console.Settings;
 
@@ -60,7 +61,7 @@ public sealed record AlertRules
     public long DeadLetters { get; set; } = 1;
 
     /// <summary>The used part of a broker's disk, in percent.</summary>
-    public int DiskPercent { get; set; } = 85;
+    public int DiskPercent { get; set; } = DiskRule.AlarmPercent;
 
     /// <summary>Whether a name server or broker that doesn't answer is a problem.</summary>
     public bool LostNodes { get; set; } = true;

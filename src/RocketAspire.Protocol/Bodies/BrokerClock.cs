@@ -8,14 +8,6 @@ namespace RocketAspire.Protocol.Bodies;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class BrokerClock
 {
-    /// <summary>How far the broker's clock is ahead of the caller's; negative when it is behind.</summary>
-    /// <param name="runtime">The broker's answer.</param>
-    /// <param name="asked">When the question left, by the caller's clock.</param>
-    /// <param name="answered">When the answer came. The broker wrote it about half-way between.</param>
-    /// <returns>Null when the answer doesn't tell the broker's time.</returns>
-    public static TimeSpan? Ahead(IReadOnlyDictionary<string, string> runtime, DateTimeOffset asked, DateTimeOffset answered) =>
-        Of(runtime) - (asked + ((answered - asked) / 2));
-
     /// <param name="runtime">Has the second as <c>[ 0 days, 0 hours, 1 minutes, 2 seconds ]</c>.</param>
     /// <returns>Null when it doesn't tell both.</returns>
     public static DateTimeOffset? Of(IReadOnlyDictionary<string, string> runtime)

@@ -1,5 +1,5 @@
 using RocketAspire.Clusters.Doctor;
-using RocketAspire.Clusters.Doctor.Checks;
+using RocketAspire.Operations.Health;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
@@ -36,7 +36,7 @@ public sealed class FactCollectionTests : IDisposable
     {
         var told = new Dictionary<string, string> { ["bootTimestamp"] = "0", ["runtime"] = "[ 0 days, 1 hours, 0 minutes, 0 seconds ]" };
         var now = BrokerClock.Of(told)!.Value;
-        Assert.Equal(ahead, ClockCheck.LeastAhead(told, now.AddSeconds(asked), now.AddSeconds(answered))?.TotalSeconds);
+        Assert.Equal(ahead, ClockRule.LeastAhead(told, now.AddSeconds(asked), now.AddSeconds(answered))?.TotalSeconds);
     }
 
     [Fact]

@@ -1,19 +1,17 @@
 using System.Globalization;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Operations.Health;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>
 /// Checks that the brokers' clocks agree with this machine's and with each other. Delays, retention and traces depend on them.
 /// </summary>
-/// <remarks>RocketMQ has no request for a broker's clock, so the doctor adds the start time and the running time that it reports.</remarks>
 internal static class ClockCheck
 {
     private const string Name = "clocks";
     private const string Next = "let a time service (chrony, ntpd) set the clocks of all machines";
 
-    private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Harmful = TimeSpan.FromSeconds(30);
 
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts)
@@ -22,22 +20,11 @@ internal static class ClockCheck
         return Bad(told).OrOk(Name, told.Count, $"{DoctorChecks.Count(told.Count, "clock")} of brokers and this machine's agree");
     }
 
-    /// <summary>
-    /// Returns the offset that the round trip can't explain, because the broker has read its clock at any moment of it. Null: the answer
-    /// has no time, or was too slow to show that the clocks agree.
-    /// </summary>
-    public static TimeSpan? LeastAhead(IReadOnlyDictionary<string, string> runtime, DateTimeOffset asked, DateTimeOffset answered)
-    {
-        if (BrokerClock.Of(runtime) is not { } told) return null;
-        var least = told > answered ? told - answered : told < asked ? told - asked : TimeSpan.Zero;
-        return answered - asked > Noticeable && least.Duration() <= Noticeable ? null : least;
-    }
-
     private static IEnumerable<DoctorFinding> Bad(List<BrokerFacts> told)
     {
         foreach (var b in told)
         {
-            if (b.ClockAhead!.Value.Duration() > Noticeable)
+            if (b.ClockAhead!.Value.Duration() > ClockRule.Noticeable)
             {
                 yield return Finding(
                     b.ClockAhead.Value.Duration(),
@@ -51,7 +38,7 @@ internal static class ClockCheck
         var last = told.MinBy(b => b.ClockAhead)!;
         var apart = first.ClockAhead!.Value - last.ClockAhead!.Value;
         // Two clocks can each be close to this machine's and still be too far apart.
-        if (apart > Noticeable && first.ClockAhead <= Noticeable && last.ClockAhead >= -Noticeable)
+        if (apart > ClockRule.Noticeable && first.ClockAhead <= ClockRule.Noticeable && last.ClockAhead >= -ClockRule.Noticeable)
             yield return Finding(apart, $"the clock of {first.Name} is {Shown(apart)} ahead of {last.Name}'s");
     }
 

@@ -1,23 +1,20 @@
 using System.Globalization;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Config;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Health;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 
-/// <summary>Checks that each store is writable and that its disk is below the usage at which the broker refuses messages.</summary>
+/// <summary>Checks that each store is writable and that its disk passes the <see cref="DiskRule"/>.</summary>
 internal static class StoreCheck
 {
     private const string Name = "store";
     private const long LeastBytes = 64L << 20;
     private const long ComfortableBytes = 1L << 30;
 
-    /// <summary>Before RocketMQ 5 the limit is a system property, not a key of the settings file.</summary>
-    private const int ApacheWarningPercent = 90;
-
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts)
     {
-        var known = facts.Brokers.Where(b => b.Store is not null || Used(b) is not null).ToList();
+        var known = facts.Brokers.Where(b => b.Store is not null || b.Runtime.DiskUsed is not null).ToList();
         var free = known.Where(b => b.Store is not null).Select(b => b.Store!.FreeBytes).DefaultIfEmpty(0).Min();
         return known
             .SelectMany(Bad)
@@ -28,6 +25,29 @@ internal static class StoreCheck
                     ? $"{DoctorChecks.Count(known.Count, "store")} can be written; at least {Megabytes(free)} are free"
                     : $"there is room on the disk of {DoctorChecks.Count(known.Count, "store")}"
             );
+    }
+
+    /// <summary>Judges what a broker tells of its disk. <c>verify</c> reports this too.</summary>
+    /// <param name="setting">Gives the broker's value for a key.</param>
+    /// <returns>Null when the disk is sound.</returns>
+    public static DoctorFinding? OfDisk(string broker, IReadOnlyDictionary<string, string> runtime, Func<string, string?> setting)
+    {
+        if (runtime.StoreProblem is { } problem)
+        {
+            const string Next = "make room on that disk or replace it, then restart the broker unless it goes on by itself";
+            return DoctorFinding.Fail(Name, $"{broker} stores no messages: {problem}", Next);
+        }
+
+        const string MakeRoom = "make room there, or keep messages for a shorter time (fileReservedTime)";
+        var (state, from) = DiskRule.Of(runtime, setting);
+        var fill = $"the disk of {broker} is {runtime.DiskUsed * 100:0} % full";
+        return state switch
+        {
+            DiskState.Full => DoctorFinding.Fail(Name, $"{fill}: from {from} % on it stores nothing", MakeRoom),
+            DiskState.Deleting => DoctorFinding.Fail(Name, $"{fill}: from {from} % on it deletes messages before they expire", MakeRoom),
+            DiskState.NearlyFull => DoctorFinding.Warn(Name, fill, MakeRoom),
+            _ => null,
+        };
     }
 
     private static IEnumerable<DoctorFinding> Bad(BrokerFacts b)
@@ -62,35 +82,7 @@ internal static class StoreCheck
             }
         }
 
-        if (b.Runtime.GetValueOrDefault(BrokerTroubles.Store) is { } problem)
-        {
-            const string Next = "make room on that disk or replace it, then restart the broker unless it goes on by itself";
-            yield return DoctorFinding.Fail(Name, $"{b.Name} stores no messages: {problem}", Next);
-        }
-        else if (Used(b) is { } used && used * 100 >= Limit(b))
-        {
-            yield return DoctorFinding.Fail(
-                Name,
-                $"the disk of {b.Name} is {used * 100:0} % full: from {Limit(b)} % on it stores nothing",
-                "make room there, or set diskSpaceWarningLevelRatio"
-            );
-        }
-    }
-
-    /// <summary>The part of the disk that is used, as the broker sees it; it says −1 when it can't tell.</summary>
-    private static double? Used(BrokerFacts b) =>
-        b.Runtime.TryGetValue("commitLogDiskRatio", out var text)
-        && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var used)
-        && used >= 0
-            ? used
-            : null;
-
-    private static int Limit(BrokerFacts b)
-    {
-        var key = BrokerConf.DiskSpaceWarningLevelRatio;
-        return b.InForce?.Get(key.Name) is { } told ? key.Parse(told)
-            : b.Node.Conf.Get(key.Name) is { } written ? key.Parse(written)
-            : ApacheWarningPercent;
+        if (OfDisk(b.Name, b.Runtime, key => b.InForce?.Get(key) ?? b.Node.Conf.Get(key)) is { } ofDisk) yield return ofDisk;
     }
 
     private static string Megabytes(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes >> 20} MB");
