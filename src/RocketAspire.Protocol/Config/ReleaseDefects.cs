@@ -138,7 +138,15 @@ internal static class ReleaseDefects
             "5.x",
             ClusterTraits.Controllers,
             "When the former master keeps running after an election, a third replica can go on copying from it, and stays out of sync.",
-            "Restart that replica. rocketmq controller replicas shows which one it is."),
+            "Restart that replica, as rocketmq restart does. rocketmq controller replicas shows which one it is."),
+        // Due delays and timers wait for no replica, so no fence stops them. A consumer that reads one at the old master after the
+        // election would pass an offset that the new master uses again. No setting pauses the delays.
+        new(
+            "5.5.0",
+            ClusterTraits.Controllers,
+            "In 1 of 17 handovers, a running Java consumer skipped an acknowledged message, which stayed in the "
+                + "log. The cause is unknown; on 5.3.3, 12 handovers with due delays and timers skipped none.",
+            "Stop the consumers during a handover. To get a skipped message, reset the group to a time before the handover."),
         // PopReviveService moves its offset on, although the store has refused both the retry and a new checkpoint.
         new(
             "5.x",
