@@ -1,3 +1,4 @@
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;
 using YamlDotNet.RepresentationModel;
@@ -72,6 +73,27 @@ public sealed class OffsetsRepairTests(StandInJars jars) : IClassFixture<StandIn
             "sh", "usr/local/lib/rocketmq/run-node.sh", "mqbroker", _folder[$"root/etc/rocketmq/{node}.properties"]);
     }
 
+    [Fact]
+    public async Task The_check_of_a_restart_refuses_only_a_broker_that_needs_the_repair_and_would_not_get_it()
+    {
+        await PrepareAsync("hosts");
+        _environment["PREFIX"] = _folder["root"];
+        Assert.Equal(0, (await Programs.RunAsync(_folder[Scripts + "/10.0.0.1"], _environment, "sh", "install.sh")).Code);
+        Assert.Equal((0, ""), await CheckAsync("broker-a"));
+
+        await HideJavacAsync();
+        var (code, output) = await CheckAsync("broker-a");
+
+        Assert.Equal(2, code);
+        Assert.Contains("broker-a would start without the offsets repair (there is no javac", output, StringComparison.Ordinal);
+        Assert.Equal((0, ""), await CheckAsync("namesrv-1"));
+        File.Move(Json, Json.Replace("2.0.59", "2.0.63", StringComparison.Ordinal));
+        Assert.Equal((0, ""), await CheckAsync("broker-a"));
+
+        Task<(int, string)> CheckAsync(string node) => Programs.RunAsync(_folder["root"], _environment,
+            "sh", "usr/local/lib/rocketmq/restart.sh", "check", node, FormerFolder.Open(_folder[Scripts]).Record!.Find(node)!.Revision!);
+    }
+
     [Theory]
     [InlineData("compose", "run-node.sh")]
     [InlineData("hosts", "10.0.0.1/run-node.sh")]
@@ -114,7 +136,7 @@ public sealed class OffsetsRepairTests(StandInJars jars) : IClassFixture<StandIn
 
     private async Task HideJavacAsync()
     {
-        const string Needed = "base64 cat dirname env grep java ls mkdir printf rm sed setsid sh sleep tail tee";
+        const string Needed = "awk base64 cat dirname env find grep id java ls mkdir mktemp printf rm sed setsid sh sleep tail tee";
         var bin = Directory.CreateDirectory(_folder["bin"]).FullName;
         Assert.Equal((0, ""), await Programs.RunAsync(bin, null, "bash", "-c", $"ln -s $(type -P {Needed}) ."));
         _environment["PATH"] = bin;

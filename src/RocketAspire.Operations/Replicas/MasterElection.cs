@@ -18,7 +18,10 @@ internal sealed class MasterElection(OperationContext call, string controller, s
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan ForSync = TimeSpan.FromSeconds(45);
+
     private readonly TimeProvider _time = call.Connection.Options.Time;
+    private readonly List<string> _unfinished = [];
 
     /// <summary>Whether an election without the fence is known to lose messages.</summary>
     private bool _needsFence;
@@ -35,8 +38,24 @@ internal sealed class MasterElection(OperationContext call, string controller, s
     /// </summary>
     public bool StopsOldMaster { get; init; }
 
+    /// <returns>What the election has left wrong, each with its next step.</returns>
     /// <exception cref="OperationException">The election would lose messages.</exception>
-    public async Task RunAsync()
+    public async Task<IReadOnlyList<string>> RunAsync()
+    {
+        try
+        {
+            await ElectWithPausesAsync().ConfigureAwait(false);
+            if (!StopsOldMaster) await AwaitSyncAsync().ConfigureAwait(false);
+            return _unfinished;
+        }
+        catch
+        {
+            _unfinished.ForEach(call.Note);
+            throw;
+        }
+    }
+
+    private async Task ElectWithPausesAsync()
     {
         var master = string.IsNullOrEmpty(group.MasterAddress) ? null : Reach(group.MasterAddress);
         var successor = Reach(next.Address);
@@ -51,8 +70,36 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         }
         finally
         {
-            await pauses.EndAsync(fenced: _fence?.Address).ConfigureAwait(false);
+            _unfinished.AddRange(await pauses.EndAsync(fenced: _fence?.Address).ConfigureAwait(false));
         }
+    }
+
+    /// <summary>A replica of Apache can stay with the former master until its restart.</summary>
+    private async Task AwaitSyncAsync()
+    {
+        var start = _time.GetTimestamp();
+        while (true)
+        {
+            var isLast = _time.GetElapsedTime(start) >= ForSync;
+            var behind = await FallenBehindAsync().ConfigureAwait(false);
+            if (behind.Count == 0) return;
+            if (isLast)
+            {
+                _unfinished.AddRange(behind.Select(static one => $"replica {one.BrokerId} at {one.Address} stays out of sync, so restart "
+                    + "that broker; in a published cluster, rocketmq restart with its folder does that"));
+                return;
+            }
+
+            await Task.Delay(BetweenLooks, _time, call.Token).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>The running replicas that were in sync before the election, and aren't now.</returns>
+    private async Task<List<ReplicaIdentity>> FallenBehindAsync()
+    {
+        var groups = await call.Admin.Controllers.GetReplicasAsync(controller, [next.BrokerName], call.Token).ConfigureAwait(false);
+        var notInSync = groups.GetValueOrDefault(next.BrokerName)?.NotInSync ?? [];
+        return [.. notInSync.Where(one => one.IsAlive && group.InSync.Any(before => before.BrokerId == one.BrokerId))];
     }
 
     private async Task ElectBehindFenceAsync(string? master)
@@ -71,10 +118,10 @@ internal sealed class MasterElection(OperationContext call, string controller, s
 
         var notDemoted = await WhyNotDemotedAsync().ConfigureAwait(false);
         if (notDemoted is null) await RestoreAsync().ConfigureAwait(false);
-        else call.Note(notDemoted);
+        else _unfinished.Add(notDemoted);
     }
 
-    /// <summary>An election is also the way to replace a master that hangs, so silence doesn't stop it.</summary>
+    /// <summary>An election is also the way to replace a master that hangs, so silence stops it only if a stop replaces that one.</summary>
     private async Task PrepareAsync(string master)
     {
         try
@@ -82,7 +129,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
             await RaiseFenceAsync(master).ConfigureAwait(false);
             if (_fence is not null && group.InSync.Contains(next)) await AwaitCopyAsync(master).ConfigureAwait(false);
         }
-        catch (RocketMQException e) when (_needsFence)
+        catch (Exception e) when (TemporarySetting.IsSilence(e) ? StopsOldMaster : e is RocketMQException && _needsFence)
         {
             throw new OperationException(Refusals.UnsafeElection, next.BrokerName, e.Message);
         }
@@ -156,6 +203,6 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         if (_fence is null) return;
         var why = await _fence.WhyNotRestoredAsync(call).ConfigureAwait(false);
         if (why is null) _fence = null;
-        else call.Note(why);
+        else _unfinished.Add(why);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class RetryPauses(OperationContext call)
         }
         finally
         {
-            await EndAsync(fenced: null).ConfigureAwait(false);
+            foreach (var kept in await EndAsync(fenced: null).ConfigureAwait(false)) call.Note(kept);
         }
     }
 
@@ -37,16 +37,20 @@ internal sealed class RetryPauses(OperationContext call)
     /// <summary>Leaves the end of one broker's pause to a later step of the command.</summary>
     public void Leave(string broker) => _pauses.RemoveAll(pause => pause.Address == broker);
 
-    /// <summary>A broker that still refuses writes keeps its pause, with a warning.</summary>
+    /// <summary>A broker that still refuses writes keeps its pause.</summary>
     /// <param name="fenced">The broker that still has its fence, if any.</param>
-    public async Task EndAsync(string? fenced)
+    /// <returns>A line with the next step for each pause that stays.</returns>
+    public async Task<List<string>> EndAsync(string? fenced)
     {
+        List<string> kept = [];
         foreach (var pause in _pauses)
         {
             var mayEnd = pause.Address != fenced && await pause.MayEndAsync(call).ConfigureAwait(false);
             var why = mayEnd ? await pause.WhyNotRestoredAsync(call).ConfigureAwait(false) : pause.Warning;
-            if (why is not null) call.Note(why);
+            if (why is not null) kept.Add(why);
         }
+
+        return kept;
     }
 
     /// <returns>Whether it has paused a master, whose last scan may still run.</returns>

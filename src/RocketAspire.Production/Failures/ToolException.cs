@@ -1,7 +1,7 @@
 namespace RocketAspire.Production.Failures;
 
 /// <summary>Ends a command with one line for its user: the cause and the next step.</summary>
-internal sealed class ToolException(int exitCode, string message, Exception? inner = null) : Exception(message, inner)
+internal class ToolException(int exitCode, string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>See <see cref="ToolExit"/>.</summary>
     public int ExitCode { get; } = exitCode;

@@ -20,9 +20,6 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
 
     private readonly LeftFences _fences = new(deployment, say);
 
-    /// <summary>The nodes that have been asked for the start of the log.</summary>
-    private readonly HashSet<string> _compared = [];
-
     /// <summary>The options of the connection that began a handover; null once a later look has restored its settings.</summary>
     private RocketMQClientOptions? _handingOver;
 
@@ -35,6 +32,9 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>A drill has checked the replicas with its own messages, and hands over no role, to measure the election.</summary>
     public bool IsDrill { get; init; }
 
+    /// <summary>What the stops have left wrong, each with its next step.</summary>
+    public List<string> Unrepaired { get; } = [];
+
     /// <summary>Restores what an unfinished handover has changed, and checks the start of the broker that has restarted last.</summary>
     /// <exception cref="ToolException">A broker would refuse sends as the master, or has started without its offsets.</exception>
     public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
@@ -43,7 +43,6 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         _handingOver = _fences.Kept.Count > 0 ? cluster.Connection.Options : null;
         if (fenced is not null) throw new ToolException(ToolExit.Failed, fenced);
         if (_former is not null) await _former.CheckStartAsync(cluster, token);
-        await WarnOfPartialLogsAsync(cluster, token);
     }
 
     /// <returns>Null when the broker that has restarted last has its offsets; otherwise the reason for another look.</returns>
@@ -124,22 +123,6 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         return null;
     }
 
-    /// <summary>A restart loses nothing by them, because each node keeps its store.</summary>
-    private async Task WarnOfPartialLogsAsync(RunningCluster cluster, CancellationToken token)
-    {
-        var check = new LogStartCheck(cluster.Connection, token);
-        foreach (var group in cluster.ReplicaGroups)
-        {
-            // An empty replica has yet to show where its log will begin.
-            foreach (var copy in group.Copies.Where(copy => copy.LogEnd > 0 && !_compared.Contains(copy.Name)))
-            {
-                _compared.UnionWith([copy.Name, group.Leader.Name]);
-                var fault = await check.RunAsync(copy, group.Leader);
-                if (fault is { Suspects.Count: > 0, Finding: var finding }) say($"warning: {finding.Message}; {finding.NextStep}");
-            }
-        }
-    }
-
     /// <summary>Ctrl+C also ends the tunnels through which a handover restores its setting, and a new look opens others.</summary>
     private async Task RemoveOwnFenceAsync()
     {
@@ -151,17 +134,24 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             await using (cluster)
             {
                 var fenced = await _fences.WhyNotRemovedAsync(cluster, default);
-                if (fenced is not null) say(fenced);
-                foreach (var pause in _fences.Kept) say("warning: " + pause.Warning);
+                if (fenced is not null) Leave(fenced);
+                foreach (var pause in _fences.Kept) Leave(pause.Warning);
             }
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {
-            say($"the handover may be unfinished, and the next restart finishes it: {failure.Message}");
+            Leave($"the handover may be unfinished, and the next restart finishes it: {failure.Message}");
         }
     }
 
-    /// <summary>Followers must have each topic of their leader. Other differences only cause a warning.</summary>
+    /// <summary>It is said at once too, because another failure may end the command.</summary>
+    private void Leave(string problem)
+    {
+        say(problem);
+        Unrepaired.Add(problem);
+    }
+
+    /// <summary>Followers must have each topic of their leader. The user can repair other differences afterwards.</summary>
     /// <returns>Null when the leader may stop; otherwise the reason for another look.</returns>
     private async Task<string?> AwaitTablesAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
     {
@@ -169,7 +159,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         if (lacking is null) return null;
         var unknown = await TableCopies.DemandTopicsAsync(cluster, group, token);
         if (unknown is not null) return unknown;
-        say($"{lacking}, so the next leader may have other settings; apply your declarations again after this restart");
+        Leave($"{lacking}, so the next leader may have other settings; apply your declarations again after this restart");
         return null;
     }
 
@@ -202,7 +192,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     }
 
     /// <returns>Whether the group needs no election after the stop.</returns>
-    /// <exception cref="ToolException">The stop could give the lead to a node that lacks accounts.</exception>
+    /// <exception cref="KeptLeaderException">The stop could give the lead to a node that lacks messages or accounts.</exception>
     private async Task<bool> HandOverAsync(RunningCluster cluster, ReplicaGroup group, Successors successors, CancellationToken token)
     {
         var name = group.Leader.Name;
@@ -223,7 +213,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             why ??= await AwaitNewLeaderAsync(cluster, group, token);
         });
         if (why is not null) successors.DemandAll(name);
-        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {AccountCheck.Advice}");
+        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {successors.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
         return why is null;
     }

@@ -25,6 +25,9 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     /// <summary>The group whose topics this run has closed, or has begun to close.</summary>
     public string? ClosedGroup { get; private set; }
 
+    /// <summary>The reopened topics that a follower still has as closed, with the next step.</summary>
+    public List<string> Unrepaired { get; } = [];
+
     /// <summary>Notes that clients may have lost a node's group, or with a name server any group.</summary>
     public void NoteRestart(RecordedNode node)
     {
@@ -129,7 +132,13 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
 
     private async Task ReopenAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
     {
-        await new ClosedTopics(cluster, group, wait, say, token).ReopenAsync();
+        var notCopied = await new ClosedTopics(cluster, group, wait, say, token).ReopenAsync();
+        if (notCopied is not null)
+        {
+            Unrepaired.Add($"an election in {group.Name} could close its topics again: {notCopied}; rocketmq verify names the cause");
+            say(Unrepaired[^1]);
+        }
+
         polls.Forget(group.Name);
         _open.Add(group.Name);
         if (group.Name == ClosedGroup) ClosedGroup = null;

@@ -54,7 +54,8 @@ internal sealed class ClosedTopics(
     }
 
     /// <summary>Restores the permissions. In a group that was drained meanwhile, the drain takes the topics over.</summary>
-    public async Task ReopenAsync()
+    /// <returns>Null unless a follower lacks the change; otherwise what it lacks.</returns>
+    public async Task<string?> ReopenAsync()
     {
         var table = await MasterTables.TopicsAsync(_call, Master.Address);
         var isDrained = DrainMark.IsOn(table);
@@ -63,12 +64,10 @@ internal sealed class ClosedTopics(
             .. table.Values.Where(DrainMark.IsClosedForRestart)
                 .Select(topic => new TopicWrite(Master, topic, DrainMark.Open(topic) with { Attributes = null }).ClosedIf(isDrained)),
         ];
-        if (writes.Count == 0) return;
+        if (writes.Count == 0) return null;
         await WriteAsync(writes, $"not all topics of {group.Name} were reopened");
         say(isDrained ? $"{group.Name} is drained, so its topics stay closed" : $"reopened {Describe(writes)} on {group.Name}");
-        // Otherwise an election would close them again.
-        var notCopied = await TableCopies.AwaitAsync(cluster, group, wait, token);
-        if (notCopied is not null) say($"run rocketmq verify after the next election in {group.Name}: {notCopied}");
+        return await TableCopies.AwaitAsync(cluster, group, wait, token);
     }
 
     /// <summary>All that a broker knows of order. It can't know that a producer chooses queues by a key.</summary>

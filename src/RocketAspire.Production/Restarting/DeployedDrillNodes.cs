@@ -88,9 +88,8 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         {
             await _wait.UntilAsync(WhyNotAsync, Group, token);
             await _stop.AwaitConsumersAsync(token);
-            var unrepaired = await new RetryRepair(_cluster, before: [], _say, token).RunAsync();
-            foreach (var problem in unrepaired) _say($"warning: {problem}; run rocketmq restart");
-            return null;
+            var ofRetries = await new RetryRepair(_deployment, _cluster, before: [], _say, token).RunAsync();
+            return ofRetries.Concat(_stop.Unrepaired).Concat(_routes.Unrepaired).FirstOrDefault();
         }
         catch (ToolException e)
         {

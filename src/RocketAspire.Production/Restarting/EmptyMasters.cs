@@ -20,7 +20,7 @@ internal static class EmptyMasters
             if (master is null || slave is null) continue;
             if (!await IsEmptyAsync(deployment, master.Node, say, token)) continue;
             throw new ToolException(ToolExit.Failed, $"{master.Name} has an empty store, and its slave {slave.Name} has messages that a "
-                + $"start would lose; run rocketmq recover {deployment.Folder.Path} {master.Name}");
+                + $"start would lose; run {deployment.Command("recover")} {master.Name}");
         }
     }
 

@@ -74,7 +74,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
             Reach = registered => cluster.Nodes.FirstOrDefault(one => one.Registered == registered)?.Address ?? registered,
             StopsOldMaster = true,
         };
-        await election.RunAsync();
+        // The next look restores these settings, or fails.
+        foreach (var unfinished in await election.RunAsync()) say(unfinished);
         return null;
     }
 }

@@ -1,4 +1,3 @@
-using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Running;
@@ -59,10 +58,7 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
     private async Task<bool> IsReplacedMasterAsync(RunningCluster cluster, RunningNode node, CancellationToken token)
     {
         if (!SendFence.IsMaster(node.Settings)) return false;
-        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync();
-        if (leading is not var (_, controller)) return false;
-        var group = node.Node.Group!;
-        var known = await NodeAnswer.OfAsync(cluster.Admin.Controllers.GetReplicasAsync(controller, [group], token));
-        return known.Value?.GetValueOrDefault(group)?.MasterAddress is { Length: > 0 } master && master != node.Registered;
+        var replicas = await new RunningControllers(deployment, cluster, token).ReplicasAsync(node.Node.Group!);
+        return replicas?.MasterAddress is { Length: > 0 } master && master != node.Registered;
     }
 }

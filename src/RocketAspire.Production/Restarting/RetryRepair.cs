@@ -6,6 +6,7 @@ using RocketAspire.Operations.Pops;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Running;
+using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -17,14 +18,15 @@ namespace RocketAspire.Production.Restarting;
 /// ends with a node's start or an election, and the brokers remember both.
 /// </summary>
 /// <remarks>
-/// Nothing can pause the retries before a crash, so restart, recover and the drill end with this repair. A failure ends recover, and is
-/// otherwise a warning. The revive log has a record for each acknowledgement, so it reads only the parts from two minutes before an outage
+/// Nothing can pause the retries before a crash, so restart, recover and the drill end with this repair. Each of them fails
+/// when it does. The revive log has a record for each acknowledgement, so it reads only the parts from two minutes before an outage
 /// on. A node tells only its last start, so it misses older outages without an election, and a cut network that has healed over two minutes
 /// ago. Without the message index, and on 5.5.0 without the offsets repair, it only warns.
 /// </remarks>
 /// <param name="before">The nodes at the beginning of the command, whose restarts replace their start times.</param>
 /// <param name="say">Receives the progress.</param>
-internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningNode> before, Action<string> say, CancellationToken token)
+internal sealed class RetryRepair(
+    Deployment deployment, RunningCluster cluster, IReadOnlyList<RunningNode> before, Action<string> say, CancellationToken token)
 {
     private const int RecordsPerReport = 100_000;
     private const string TimerRetries = "timerEnableRetryUntilSuccess";
@@ -33,7 +35,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
     public static bool Concerns(IGrouping<string, RunningNode> group) => group.Any(RefusesWithoutReplicas) && group.Any(DropsRefused);
 
-    /// <returns>One line for each group whose retries may still be missing.</returns>
+    /// <returns>One line for each group whose retries may still be missing, with the next step.</returns>
     public async Task<List<string>> RunAsync()
     {
         List<string> problems = [];
@@ -45,7 +47,8 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
             }
             catch (Exception e) when (FailureText.Of(e) is { } failure)
             {
-                problems.Add($"{group.Key} may have dropped retries of popped messages, which are not back yet: {failure.Message}");
+                problems.Add($"{group.Key} may have dropped retries of popped messages, which are not back yet: {failure.Message}; "
+                    + $"run {deployment.Command("restart")}");
             }
         }
 

@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Running;
@@ -26,6 +27,8 @@ internal sealed class RollingRestart
     private readonly ClientRoutes _routes;
     private readonly BrokerStop _stop;
     private readonly UnwatchedOutages _outages;
+    private readonly StuckReplicas _stuck;
+    private readonly HashSet<string> _keptLeaders = [];
     private readonly List<RecordedNode> _started = [];
     private readonly List<RecordedNode> _restarted = [];
     private bool _takesOnlyNamed;
@@ -47,6 +50,7 @@ internal sealed class RollingRestart
         _routes = new(polls, settings.ClosesTopics, _wait, options.Time, say);
         _stop = new(deployment, polls, _wait, say);
         _outages = new(say);
+        _stuck = new(deployment, settings.Limit, options.Time);
     }
 
     /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
@@ -55,7 +59,7 @@ internal sealed class RollingRestart
     /// <summary>The nodes as they were at the beginning. A caller that has restarted some adds its earlier look.</summary>
     public List<RunningNode> Before { get; init; } = [];
 
-    /// <summary>What the <see cref="RetryRepair"/> couldn't do. The nodes have restarted all the same.</summary>
+    /// <summary>What is still wrong after the run has done all that was safe, each with its next step. The command must fail.</summary>
     public List<string> Unrepaired { get; } = [];
 
     /// <summary>How many nodes did not answer at the beginning.</summary>
@@ -82,7 +86,10 @@ internal sealed class RollingRestart
         }
 
         await _stop.FinishAsync(_wait);
-        if (!_takesOnlyNamed || Named.Contains(Deployment.ProxyName)) await RenewProxiesAsync(token);
+        Unrepaired.AddRange(_stop.Unrepaired.Concat(_routes.Unrepaired).Distinct());
+        // A proxy may need the release or the secrets that a kept leader lacks.
+        var areProxiesDue = _keptLeaders.Count == 0 && (!_takesOnlyNamed || Named.Contains(Deployment.ProxyName));
+        if (areProxiesDue) await RenewProxiesAsync(token);
         Named.Clear();
         if (_mayDropRetries) await RepairRetriesAsync(token);
         return _restarted.Count;
@@ -115,7 +122,7 @@ internal sealed class RollingRestart
         {
             await _routes.WhyNotReopenedAsync(cluster, except: null, token);
             await _deployment.PrepareAsync(token);
-            await _deployment.WarnOfMissingGuardsAsync(_say, token);
+            NoteUnrepaired(await _deployment.FindMissingGuardsAsync(token));
             CheckNodes(cluster);
             await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
             await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
@@ -138,9 +145,19 @@ internal sealed class RollingRestart
     {
         while (true)
         {
-            var node = await NextAsync(token);
-            if (node is null) return;
-            await RestartAsync(node, token);
+            try
+            {
+                var node = await NextAsync(token);
+                if (node is null) return;
+                await RestartAsync(node, token);
+                _catchingUp = node;
+            }
+            catch (KeptLeaderException e)
+            {
+                _say(e.Message);
+                _keptLeaders.Add(e.Leader);
+                Unrepaired.Add($"{e.Message}; then run this command again");
+            }
         }
     }
 
@@ -169,7 +186,6 @@ internal sealed class RollingRestart
         }
 
         _restarting = null;
-        _catchingUp = node;
         _routes.NoteRestart(node);
         _restarted.Add(node);
     }
@@ -177,7 +193,7 @@ internal sealed class RollingRestart
     private async Task RepairRetriesAsync(CancellationToken token)
     {
         await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
-        Unrepaired.AddRange(await new RetryRepair(cluster, Before, _say, token).RunAsync());
+        Unrepaired.AddRange(await new RetryRepair(_deployment, cluster, Before, _say, token).RunAsync());
     }
 
     private async Task RenewProxiesAsync(CancellationToken token)
@@ -198,7 +214,15 @@ internal sealed class RollingRestart
         {
             var look = await AwaitSyncAsync(token);
             if (look.State == LookState.Ready) return look.Next;
-            await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
+            if (look.State == LookState.Stuck)
+            {
+                _say($"{look.Next!.Name} stays out of sync with its master, which only a restart ends");
+                await RestartAsync(look.Next, token);
+            }
+            else
+            {
+                await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
+            }
         }
     }
 
@@ -222,7 +246,7 @@ internal sealed class RollingRestart
         var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
         await using (cluster)
         {
-            CheckRevisionOfRestarted(cluster);
+            CheckRestarted(cluster);
             _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
             foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
                 await _deployment.DemandNotRefusedAsync(silent.Node, token);
@@ -230,8 +254,9 @@ internal sealed class RollingRestart
             await _stop.CheckStartAsync(cluster, token);
 
             var faults = await FaultsAsync(cluster, token);
+            if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return Look.Stuck(stuck);
             var choice = NextNode.Choose(StateOf(cluster, faults));
-            if (choice.Fault is { } index) return Look.Blocked(Describe(faults[index], cluster));
+            if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
 
             var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token);
             if (notConnected is not null) return Look.Blocked(notConnected);
@@ -245,19 +270,14 @@ internal sealed class RollingRestart
         }
     }
 
-    /// <summary>After an election, a running replica can stay with the former master, and no wait ends that.</summary>
-    private static string Describe(ReplicationFault fault, RunningCluster cluster)
-    {
-        var suspect = cluster.Nodes.FirstOrDefault(one => fault.Suspects is [var only] && one.Name == only);
-        var mayBeStuck = suspect is { Failure: null, Node.Broker.IsControlled: true };
-        return mayBeStuck ? $"{fault.Finding.Message}; if that lasts, {fault.Finding.NextStep}" : fault.Finding.Message;
-    }
-
-    private void CheckRevisionOfRestarted(RunningCluster cluster)
+    private void CheckRestarted(RunningCluster cluster)
     {
         var restarted = cluster.Nodes.FirstOrDefault(one => one.Name == _catchingUp?.Name);
         if (restarted is { Failure: null, IsOutdated: true })
             throw new ToolException(ToolExit.Failed, $"{restarted.Name} has restarted, but not with the files of this publish");
+        // The next nodes would probably lack the repair too.
+        if (restarted is not null && BrokerChecks.FailedRepairOf(restarted, _deployment) is { } failed)
+            throw new ToolException(ToolExit.Failed, LineOf(failed));
     }
 
     /// <returns>Null when the broker that has restarted last has its offsets, and its group acknowledges messages.</returns>
@@ -282,13 +302,7 @@ internal sealed class RollingRestart
     {
         var routes = await _routes.PrepareAsync(cluster, next, token);
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
-        if (next is null)
-        {
-            // This check comes last, because a slave may need its restart to connect.
-            var notReconnected = await TestMessage.WhyNotReconnectedAsync(cluster, _started, token);
-            return notReconnected is null ? Look.Ready(null) : Look.Blocked(notReconnected);
-        }
-
+        if (next is null) return await ConcludeAsync(cluster, token);
         if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
@@ -297,8 +311,30 @@ internal sealed class RollingRestart
         return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
     }
 
+    /// <summary>These checks come last, because a slave may need its restart to connect, and a new one copies its log first.</summary>
+    private async Task<Look> ConcludeAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var notReconnected = await TestMessage.WhyNotReconnectedAsync(cluster, _started, token);
+        if (notReconnected is not null) return Look.Blocked(notReconnected);
+        var partial = await PartialCopies.OfAsync(cluster.ReplicaGroups, cluster.Connection, token);
+        if (partial.WhyUnknown is not null) return Look.Blocked(partial.WhyUnknown);
+        NoteUnrepaired(partial.Faults.Select(static fault => fault.Finding));
+        NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, _deployment)).OfType<DoctorFinding>());
+        return Look.Ready(null);
+    }
+
+    /// <summary>The line of a kept leader may name a finding already.</summary>
+    private void NoteUnrepaired(IEnumerable<DoctorFinding> findings)
+    {
+        foreach (var finding in findings.Where(one => !Unrepaired.Exists(line => line.Contains(one.Message, StringComparison.Ordinal))))
+            Unrepaired.Add(LineOf(finding));
+    }
+
+    private static string LineOf(DoctorFinding finding) => $"{finding.Message}; {finding.NextStep}";
+
     private bool IsPending(RunningNode node)
     {
+        if (_keptLeaders.Contains(node.Name)) return false;
         if (_takesOnlyNamed) return Named.Contains(node.Name) && node.Name != _catchingUp?.Name;
         return node is { Failure: null, IsOutdated: true };
     }
@@ -330,6 +366,9 @@ internal sealed class RollingRestart
         /// <summary>The cluster can spare the next node, but clients may still have former routes.</summary>
         AwaitingClients,
 
+        /// <summary>The next node must restart before the cluster can get into sync.</summary>
+        Stuck,
+
         /// <summary>The next node may stop, or none is left.</summary>
         Ready,
     }
@@ -350,6 +389,8 @@ internal sealed class RollingRestart
 
         public static Look AwaitingClients(RecordedNode next, TimeSpan remaining) =>
             new(LookState.AwaitingClients) { Next = next, ForClients = remaining };
+
+        public static Look Stuck(RecordedNode replica) => new(LookState.Stuck) { Next = replica };
 
         public static Look Ready(RecordedNode? next) => new(LookState.Ready) { Next = next };
     }

@@ -1,15 +1,20 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Production.Failures;
 
 namespace RocketAspire.Production.Restarting;
 
-/// <summary>The followers that may take an elected leader's role. One that lacks its accounts would refuse their clients.</summary>
-/// <remarks>Where a restart can't choose the successor, the leader keeps running until each follower has them.</remarks>
+/// <summary>
+/// The followers that may take an elected leader's role. Consumers would skip the messages that one lacks, and one that lacks accounts
+/// would refuse their clients.
+/// </summary>
+/// <remarks>Where a restart can't choose the successor, the leader keeps running until each follower has both.</remarks>
 internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
 {
     /// <summary>What another follower lacks; null when an election may choose any.</summary>
     public string? WhyNotAll { get; private init; }
+
+    /// <summary>How that follower gets it.</summary>
+    public string? Advice { get; private init; }
 
     /// <summary>The reason for another look; null when each node has answered.</summary>
     public string? WhyUnknown { get; private init; }
@@ -17,6 +22,27 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
     public static async Task<Successors> OfAsync(ReplicaGroup group, RocketMQConnection connection, CancellationToken token)
     {
         if (!group.Leader.Node.HasElectedMaster) return new(group.Copies);
+        var withAccounts = await WithAccountsAsync(group, connection, token);
+        if (withAccounts.WhyUnknown is not null) return withAccounts;
+        var partial = await PartialCopies.OfAsync([group], connection, token);
+        if (partial.WhyUnknown is not null) return new([]) { WhyUnknown = partial.WhyUnknown };
+        if (group.Copies.Select(partial.Of).FirstOrDefault(static gap => gap is not null) is not { } first) return withAccounts;
+        return new([.. withAccounts.Eligible.Where(copy => partial.Of(copy) is null)])
+        {
+            WhyNotAll = first.Message,
+            Advice = first.NextStep,
+        };
+    }
+
+    /// <summary>Refuses the stop of a leader that can't choose its successor.</summary>
+    /// <exception cref="KeptLeaderException">A follower lacks messages or accounts.</exception>
+    public void DemandAll(string leader)
+    {
+        if (WhyNotAll is not null) throw new KeptLeaderException(leader, $"{WhyNotAll}, and that node could lead next; {Advice}");
+    }
+
+    private static async Task<Successors> WithAccountsAsync(ReplicaGroup group, RocketMQConnection connection, CancellationToken token)
+    {
         var nodes = await NodeAccounts.OfAsync(group, connection, token);
         // A leader that still runs without accounts answers with an error.
         if (nodes is not [{ Failure: not RocketMQResponseException } leader, .. var followers]) return new(group.Copies);
@@ -26,15 +52,8 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
         return new([.. followers.Where(one => WhyNot(one, leader) is null).Select(static one => one.Node)])
         {
             WhyNotAll = followers.Select(one => WhyNot(one, leader)).OfType<string>().FirstOrDefault(),
+            Advice = AccountCheck.Advice,
         };
-    }
-
-    /// <summary>Refuses the stop of a leader that can't choose its successor.</summary>
-    /// <exception cref="ToolException">A follower lacks accounts.</exception>
-    public void DemandAll(string leader)
-    {
-        if (WhyNotAll is null) return;
-        throw new ToolException(ToolExit.Failed, $"{leader} keeps running, because {WhyNotAll} and could lead next; {AccountCheck.Advice}");
     }
 
     private static string? WhyNot(NodeAccounts follower, NodeAccounts leader)

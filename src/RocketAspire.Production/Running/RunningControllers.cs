@@ -3,6 +3,7 @@ using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Production.Running;
 
@@ -14,6 +15,14 @@ internal sealed class RunningControllers(Deployment deployment, RunningCluster c
         var port = ControllerRules.AddressOf(nameServer.Settings)!.Value.Port;
         var address = await deployment.ReachPeerPortAsync(nameServer, port, token);
         return await NodeAnswer.OfAsync(cluster.Admin.Controllers.GetStatusAsync(address, token));
+    }
+
+    /// <returns>Null when no controller leads, answers or knows the group.</returns>
+    public async Task<GroupReplicas?> ReplicasAsync(string group)
+    {
+        if (await LeaderAsync() is not var (_, controller)) return null;
+        var known = await NodeAnswer.OfAsync(cluster.Admin.Controllers.GetReplicasAsync(controller, [group], token));
+        return known.Value?.GetValueOrDefault(group);
     }
 
     /// <returns>Its name server, and where this machine reaches it; null when none leads.</returns>

@@ -1,3 +1,4 @@
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
@@ -36,6 +37,9 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
         };
     }
 
+    /// <summary>A command of the tool for this folder, which the user can paste.</summary>
+    public string Command(string verb) => $"rocketmq {verb} {(folder.Path.Contains(' ') ? $"\"{folder.Path}\"" : folder.Path)}";
+
     /// <summary>The address at which this machine reaches the node.</summary>
     /// <exception cref="ToolException">There is none now.</exception>
     public abstract Task<string> ReachAsync(RecordedNode node, CancellationToken token);
@@ -53,8 +57,9 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <exception cref="ToolException">They would not start.</exception>
     public virtual Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token) => PrepareAsync(token);
 
-    /// <summary>Names the brokers' hosts whose installed scripts lack the <see cref="StartGuard"/>. No revision shows that.</summary>
-    public virtual Task WarnOfMissingGuardsAsync(Action<string> say, CancellationToken token) => Task.CompletedTask;
+    /// <summary>A failure for each host of brokers whose scripts may lack the <see cref="StartGuard"/>. No revision shows that.</summary>
+    public virtual Task<IEnumerable<DoctorFinding>> FindMissingGuardsAsync(CancellationToken token) =>
+        Task.FromResult<IEnumerable<DoctorFinding>>([]);
 
     /// <param name="isRunning">Whether the node answers, and goes on running while the shell is used.</param>
     public abstract StoreShell ShellOf(RecordedNode node, bool isRunning);

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
@@ -32,24 +33,12 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token);
     }
 
-    public override async Task WarnOfMissingGuardsAsync(Action<string> say, CancellationToken token)
+    /// <summary>An adopted node has no published scripts yet.</summary>
+    public override async Task<IEnumerable<DoctorFinding>> FindMissingGuardsAsync(CancellationToken token)
     {
-        var reader = program.With("env", "cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh") with { Token = token };
-        var hosts = Record.Active.Where(static node => !node.IsNameServer).Select(static node => node.Host).Distinct();
-        foreach (var host in hosts)
-        {
-            var script = await On(host, reader).AskAsync();
-            var hasGuard = script.Output.Contains(StartGuard.Function, StringComparison.Ordinal);
-            if (hasGuard) continue;
-            if (!script.IsGood)
-            {
-                say($"warning: it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}");
-                continue;
-            }
-
-            say($"warning: {host} has old start scripts, which let a broker start with an empty store; "
-                + "publish with this version, copy the host's folder there, and run install.sh");
-        }
+        var brokers = Record.Active.Where(static node => node is { IsNameServer: false, Revision: not null });
+        var findings = await Task.WhenAll(brokers.Select(static node => node.Host).Distinct().Select(host => CheckGuardAsync(host, token)));
+        return findings.OfType<DoctorFinding>();
     }
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
@@ -79,6 +68,23 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
     private static string On(string host, string word) => word.Replace("{host}", host, StringComparison.Ordinal);
 
     private static OuterProgram On(string host, OuterProgram call) => call with { Words = [.. call.Words.Select(word => On(host, word))] };
+
+    /// <returns>Null when the host's start script has the guard.</returns>
+    private async Task<DoctorFinding?> CheckGuardAsync(string host, CancellationToken token)
+    {
+        const string Check = "scripts";
+        var reader = program.With("env", "cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh") with { Token = token };
+        var script = await On(host, reader).AskAsync();
+        if (!script.IsGood)
+        {
+            return DoctorFinding.Fail(Check, $"it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}",
+                "pass the command that reaches the host with --with, and the PREFIX of its install.sh with --prefix; or run install.sh");
+        }
+
+        if (script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) return null;
+        return DoctorFinding.Fail(Check, $"{host} has old start scripts, which let a broker start with an empty store",
+            "publish with this version, copy the host's folder there, and run install.sh");
+    }
 
     private Task RunAsync(string host, string step, string node, string revision, CancellationToken token) =>
         RunScriptAsync(host, "restart.sh", [step, node, revision], token);

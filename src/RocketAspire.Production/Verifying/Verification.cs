@@ -23,6 +23,8 @@ internal sealed class Verification(Deployment deployment, RocketMQClientOptions 
         var reports = cluster.ReplicaGroups.Select(group => ReplicationReport.OfAsync(group, cluster.Connection, progress, token));
         foreach (var report in await Task.WhenAll(reports)) findings.AddRange(report.StrictFindings);
         findings.AddRange(await new RecordChecks(cluster, deployment.Record, token).RunAsync());
+        findings.AddRange(BrokerChecks.Of(cluster, deployment));
+        findings.AddRange(await deployment.FindMissingGuardsAsync(token));
         if (cluster.NameServers.Any()) findings.AddRange(await new UseChecks(cluster, deployment, declarations, token).RunAsync());
         return findings;
     }

@@ -15,4 +15,7 @@ internal static class OffsetsRepairState
     public static bool IsApplied(string? value) => value?.Trim() == Applied;
 
     public static bool IsAppliedIn(IReadOnlyDictionary<string, string> settings) => IsApplied(settings.GetValueOrDefault(Key));
+
+    /// <summary>A script skips the repair for jars that don't need it, which is no failure.</summary>
+    public static bool HasFailedIn(IReadOnlyDictionary<string, string> settings) => settings.GetValueOrDefault(Key)?.Trim() == "failed";
 }

@@ -23,15 +23,15 @@ internal static class DeploymentCommands
 
     public static Command Verify(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
-        var (folder, with) = (Folder(), With());
+        var (folder, with, prefix) = (Folder(), With(), Prefix());
         var command = new Command("verify", "Compares a running cluster with its published folder; exit code 0 only when they agree")
         {
-            folder, with, output,
+            folder, with, prefix, output,
         };
         connection.AddWithoutClusterTo(command);
         command.SetAction(async (line, token) =>
         {
-            using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), ReadLimit);
+            using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), ReadLimit, line.GetValue(prefix));
             var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
             return await VerifyAsync(deployment, options, host, line.GetValue(output) == RootCommands.Json, token);
         });
@@ -91,12 +91,20 @@ internal static class DeploymentCommands
             var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
             var restart = new RollingRestart(deployment, options, settings, text => Say(host.Output, text));
             restart.Named.AddRange(named);
-            var count = await RunAsync(restart, token);
-            foreach (var problem in restart.Unrepaired) Say(host.Output, $"warning: {problem}; run the command again, without nodes");
-            host.Output.WriteLine($"{restart.Started} started, {count} restarted; all nodes answer and are in sync");
+            host.Output.WriteLine(await RestartAsync(restart, token));
             return ToolExit.Success;
         });
         return command;
+    }
+
+    /// <returns>The last line of a restart that has worked.</returns>
+    /// <exception cref="ToolException">It has ended early, or has left something wrong.</exception>
+    public static async Task<string> RestartAsync(RollingRestart restart, CancellationToken token)
+    {
+        var count = await RunAsync(restart, token);
+        var done = $"{restart.Started} started, {count} restarted";
+        if (restart.Unrepaired.Count == 0) return done + "; all nodes answer and are in sync";
+        throw new ToolException(ToolExit.Failed, $"{done}, but {string.Join(". Also, ", restart.Unrepaired)}");
     }
 
     /// <summary>Adds the way to continue to each failure. A second <c>--all</c> would begin with the first node again.</summary>
@@ -137,6 +145,12 @@ internal static class DeploymentCommands
     {
         Description = "The command that reaches the deployment (default: ssh root@{host}, docker compose or kubectl)",
         HelpName = "COMMAND",
+    };
+
+    public static Option<string?> Prefix() => new("--prefix")
+    {
+        Description = "The PREFIX of install.sh on the hosts; {host} is the address",
+        HelpName = "DIR",
     };
 
     private static IEnumerable<string> NodesOf(ClusterRecord record, string[] named, bool all)

@@ -75,7 +75,9 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
         var plan = await new RecoveryPlanner(deployment, cluster, Say, token).PlanAsync(targets);
         Say("plan:");
-        foreach (var step in plan.Lines.Append("verify the cluster")) Say("  " + step);
+        var restart = $"if all nodes answer, finish as {deployment.Command("restart")} does: restart the nodes and proxies whose files "
+            + "have changed, one at a time, and repeat the dropped retries of pops";
+        foreach (var step in plan.Lines.Concat([restart, "verify the cluster"])) Say("  " + step);
         foreach (var warning in plan.Warnings) Say("WARNING: " + warning);
         return plan;
     }

@@ -29,11 +29,7 @@ internal sealed class RestartOptions
 
     private readonly Option<string?> _with = DeploymentCommands.With();
 
-    private readonly Option<string?> _prefix = new("--prefix")
-    {
-        Description = "The PREFIX of install.sh on the hosts; {host} is the address",
-        HelpName = "DIR",
-    };
+    private readonly Option<string?> _prefix = DeploymentCommands.Prefix();
 
     public void AddTo(Command command)
     {

@@ -65,9 +65,11 @@ internal static class ReplicaOperations
     private static async Task<IAnswer> ElectAsync(OperationCall call)
     {
         var (led, next) = await NextMasterAsync(call);
-        await new MasterElection(call, led.Controller, led.Cluster, led.Replicas, next).RunAsync();
+        var unfinished = await new MasterElection(call, led.Controller, led.Cluster, led.Replicas, next).RunAsync();
         await ConfirmAsync(call, led, now => ReadBack.FirstDifference(led.Controller, ("the master", next.BrokerId, now?.MasterBrokerId)));
-        return new AnswerFacts($"made replica {next.BrokerId} the master of {next.BrokerName}").With("address", next.Address);
+        var made = $"made replica {next.BrokerId} the master of {next.BrokerName}";
+        if (unfinished.Count > 0) throw new ToolException(ToolExit.Failed, $"{made}, but {string.Join(". Also, ", unfinished)}");
+        return new AnswerFacts(made).With("address", next.Address);
     }
 
     private static async Task<IAnswer> PreviewElectAsync(OperationCall call)

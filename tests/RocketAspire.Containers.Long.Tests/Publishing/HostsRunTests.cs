@@ -35,7 +35,7 @@ public sealed class HostsRunTests
 
         var (code, report) = await ToolAsync("restart", hosts.Output, [.. hosts.RestartOptions, "--route-poll", "0"]);
         Assert.True(code == 0, report);
-        (code, report) = await ToolAsync("verify", hosts.Output);
+        (code, report) = await ToolAsync("verify", hosts.Output, hosts.RestartOptions);
         Assert.True(code == 0, report);
     }
 }

@@ -148,7 +148,7 @@ public sealed partial class ReplacementTests : IAsyncDisposable
 
     private async Task<string> VerifyAsync(int code, string words)
     {
-        var run = await ToolAsync("verify", _hosts.Output);
+        var run = await ToolAsync("verify", _hosts.Output, _hosts.RestartOptions);
         Assert.True(run.Code == code && run.Output.Contains(words, StringComparison.Ordinal), run.Output);
         return run.Output;
     }

@@ -6,6 +6,7 @@ using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
+using RocketAspire.Tool.Commands;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -189,14 +190,29 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_only_warns_of_a_missing_start()
+    public async Task A_leader_without_a_whole_follower_keeps_running_and_the_restart_fails_after_the_other_nodes()
     {
         First.LogStart = Second.LogStart = 20;
 
-        var said = await RestartLeaderAsync();
+        var failure = await Assert.ThrowsAsync<ToolException>(() => RestartAsync("broker-a-n0", "broker-a-n1"));
 
-        Assert.Single(said, static line => line.StartsWith("warning: broker-a-n1 lacks the start", StringComparison.Ordinal));
-        Assert.Equal(["broker-a-n0"], _deployment.Order);
+        Assert.Equal(ToolExit.Failed, failure.ExitCode);
+        Assert.Contains("broker-a-n0 keeps running, because broker-a-n1 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("broker-a-n2 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["broker-a-n1"], _deployment.Order);
+        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+    }
+
+    [Fact]
+    public async Task A_restart_that_stops_no_node_still_fails_for_a_partial_copy()
+    {
+        Assert.EndsWith("in sync", await RestartAsync(), StringComparison.Ordinal);
+        First.LogStart = 20;
+
+        var failure = await Assert.ThrowsAsync<ToolException>(() => RestartAsync());
+
+        Assert.StartsWith("0 started, 0 restarted, but broker-a-n1 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("rocketmq recover", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -207,8 +223,9 @@ public sealed class FullCopyTests : IAsyncLifetime
     {
         foreach (var node in partial) _nodes.Stores[node].LogStart = 20;
 
-        await RestartLeaderAsync();
+        await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
+        Assert.Equal(["broker-a-n0"], _deployment.Order);
         Assert.Equal(complete, _nodes.Leaders["broker-a"]);
     }
 
@@ -238,11 +255,13 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Empty(_deployment.Order);
     }
 
-    private async Task<List<string>> RestartLeaderAsync()
+    private Task<string> RestartLeaderAsync() => RestartAsync("broker-a-n0");
+
+    private Task<string> RestartAsync(params string[] named)
     {
-        List<string> said = [];
-        await new RollingRestart(_deployment, Options, new(Eventually.Limit), said.Add) { Named = { "broker-a-n0" } }.RunAsync(Token);
-        return said;
+        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), static _ => { });
+        restart.Named.AddRange(named);
+        return DeploymentCommands.RestartAsync(restart, Token);
     }
 
     private async Task AssertNeedsRebuildAsync(string node, string text)

@@ -16,6 +16,7 @@ public sealed class HandoverTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly SkippingTime _time = new();
     private readonly List<string> _said = [];
+    private List<string> _unrepaired = [];
     private StubNodes _nodes = null!;
     private StubControllers _controllers = null!;
     private StubDeployment _deployment = null!;
@@ -111,7 +112,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData(null, 0, AllSteps, "")]
     [InlineData("set 1002", 1, "", "could lose acknowledged messages")]
     [InlineData("elect", 1, "set 1002, set 2", "refused")]
-    [InlineData("set 2", 0, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
+    [InlineData("set 2", 1, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
     public async Task Controller_elect_removes_or_reports_its_fence_after_each_step(string? refused, int code, string steps, string text)
     {
         _controllers.AddressOf = node => _nodes.Addresses[node.Name];
@@ -147,8 +148,62 @@ public sealed class HandoverTests : IAsyncLifetime
         await RestartAsync([_master], Token);
 
         Assert.Equal($"set -9000, {AllSteps}{lastStep}", Steps);
-        var said = Assert.Single(_said, static line => line.Contains("reviveScanTime=9000", StringComparison.Ordinal));
-        Assert.Equal(!joins, said.StartsWith("warning", StringComparison.Ordinal));
+        Assert.Equal(joins ? 0 : 1, _unrepaired.Count);
+        Assert.All(_unrepaired, static line => Assert.EndsWith("reviveScanTime=9000", line, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restart_restarts_a_replica_once_that_stays_out_of_sync_after_its_handover(bool helps)
+    {
+        const string Third = "broker-a-n2";
+        _deployment.Restarted = node =>
+        {
+            if (node == _master) _nodes.Lagging[Third] = true;
+            else if (helps) _nodes.Lagging.Clear();
+        };
+        _controllers.OutOfSync = () => _nodes.Lagging.Keys;
+        _time.Step = () => _nodes.Lagging.IsEmpty ? TimeSpan.Zero : Eventually.Limit / 4;
+
+        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Token));
+
+        Assert.Equal([_master, Third], _deployment.Order);
+        Assert.Equal(helps, failure is null);
+    }
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(int.MaxValue, 1)]
+    public async Task An_election_waits_for_the_third_replica_and_names_one_that_stays_out_of_sync(int looksBehind, int problems)
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        var before = (await new RunningControllers(_deployment, cluster, Token).ReplicasAsync("broker-a"))!;
+        var looks = 0;
+        _controllers.OutOfSync = () =>
+        {
+            _time.Skip(TimeSpan.FromSeconds(10));
+            return ++looks <= looksBehind ? ["broker-a-n2"] : [];
+        };
+
+        var election = new MasterElection(cluster.Context(Token), _nodes.Addresses["namesrv-1"], "shop", before, before.InSync[1]);
+        var unfinished = await election.RunAsync();
+
+        Assert.Equal(problems, unfinished.Count);
+        Assert.All(unfinished, static line => Assert.StartsWith("replica 3 at", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_restart_stops_a_master_that_it_can_t_fence_instead_of_electing_beside_it()
+    {
+        var unused = StubCluster.UnusedAddress();
+        _controllers.AddressOf = node => node.Name == _master ? unused : $"{_nodes.HostOf(node)}:{node.Port}";
+
+        await RestartAsync([_master], Token);
+
+        Assert.Equal("", Steps);
+        Assert.Equal([_master], _deployment.Order);
     }
 
     [Fact]
@@ -186,6 +241,7 @@ public sealed class HandoverTests : IAsyncLifetime
     {
         var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), _said.Add);
         restart.Named.AddRange(named);
+        _unrepaired = restart.Unrepaired;
         return restart.RunAsync(token);
     }
 }

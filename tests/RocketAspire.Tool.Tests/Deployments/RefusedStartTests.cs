@@ -35,29 +35,59 @@ public sealed class RefusedStartTests : IDisposable
         Assert.Equal($"it is empty; run rocketmq recover {_folder["out"]} broker-a", refusal.Message.Replace("\"", ""));
     }
 
+    [Theory]
+    [InlineData("2.0.59", true)]
+    [InlineData("2.0.63", false)]
+    public async Task Compose_tries_the_offsets_repair_in_the_new_image_before_a_node_stops(string fastjson, bool isRefused)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
+        var token = TestContext.Current.CancellationToken;
+        await ToolRun.OfAsync("publish", "compose", "--image-tag", "5.5.0", "--output-path", _folder["out"]);
+        Directory.CreateDirectory(_folder["lib"]);
+        foreach (var jar in (string[])["rocketmq-broker-5.5.0", "fastjson2-" + fastjson])
+            await File.WriteAllTextAsync(_folder[$"lib/{jar}.jar"], "", token);
+        const string ImageWithoutJdk = """
+            image=${0%/*}
+            case "$*" in *--entrypoint*) ;; *) echo broker-a && exit ;; esac
+            until [ "$1" = -c ]; do shift; done
+            ln -s "$(command -v sed)" "$(command -v tail)" "$image"
+            ROCKETMQ_HOME=$image JAVA_HOME= PATH=$image /bin/sh "$@"
+            """;
+        await File.WriteAllTextAsync(_folder["engine"], ImageWithoutJdk, token);
+        using var deployment = Deployment.Open(_folder["out"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+
+        var failure = await Record.ExceptionAsync(() => deployment.PrepareAsync(token));
+
+        Assert.Equal(isRefused, failure is not null);
+        if (isRefused) Assert.Contains("there is no javac", failure!.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
-    public async Task A_host_whose_start_script_lacks_the_guard_or_is_unreadable_causes_a_warning()
+    public async Task A_host_whose_start_script_lacks_the_guard_or_is_unreadable_fails_verify()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the node is a shell script");
         var token = TestContext.Current.CancellationToken;
-        await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--output-path", _folder["out"]);
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--proxy", "false",
+            "--port-offset", $"{FreePorts.Next() - 9876}", "--output-path", _folder["out"]);
         var current = await File.ReadAllTextAsync(_folder["out/127.0.0.1/run-node.sh"], token);
         await InstallAsync("127.0.0.1", current);
-        using var deployment = Deployment.Open(_folder["out"], "env", Eventually.Limit, _folder["{host}"]);
 
-        Assert.StartsWith("warning: it is unknown whether the start scripts of 127.0.0.2", Assert.Single(await WarningsAsync()));
+        var unknown = Assert.Single(await FailuresAsync());
+        Assert.Contains("it is unknown whether the start scripts of 127.0.0.2", unknown, StringComparison.Ordinal);
+        Assert.Contains("--with", unknown, StringComparison.Ordinal);
 
         await InstallAsync("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
-        Assert.StartsWith("warning: 127.0.0.2 has old start scripts", Assert.Single(await WarningsAsync()));
+        Assert.Contains("127.0.0.2 has old start scripts", Assert.Single(await FailuresAsync()), StringComparison.Ordinal);
 
         await InstallAsync("127.0.0.2", current);
-        Assert.Empty(await WarningsAsync());
+        Assert.Empty(await FailuresAsync());
 
-        async Task<List<string>> WarningsAsync()
+        async Task<IEnumerable<string>> FailuresAsync()
         {
-            List<string> said = [];
-            await deployment.WarnOfMissingGuardsAsync(said.Add, token);
-            return said;
+            var run = await ToolRun.OfAsync("verify", _folder["out"], "--with", "env", "--prefix", _folder["{host}"], "-o", "json");
+            return run.Json.EnumerateArray().Select(static finding => finding.GetRawText())
+                .Where(static text => text.Contains("\"scripts\"", StringComparison.Ordinal))
+                .Where(static text => text.Contains("\"fail\"", StringComparison.Ordinal));
         }
 
         Task InstallAsync(string host, string script)

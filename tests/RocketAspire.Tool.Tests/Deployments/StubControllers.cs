@@ -32,6 +32,9 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
     /// <summary>The slaves that the master reports.</summary>
     public List<HaConnectionInfo> Connections { get; } = [];
 
+    /// <summary>The names of the replicas that the controllers list as out of sync.</summary>
+    public Func<IEnumerable<string>> OutOfSync { get; set; } = static () => [];
+
     /// <summary>The address under which the controllers list a broker.</summary>
     public Func<RecordedNode, string> AddressOf { get; set; } = node => $"{nodes.HostOf(node)}:{node.Port}";
 
@@ -96,13 +99,17 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
     private RemotingCommand Replicas(RemotingCommand request)
     {
         var master = _brokers.FindIndex(node => node.Name == nodes.Leaders[Group]);
+        var behind = OutOfSync().ToList();
+        var byLag = _brokers.Index().ToLookup(
+            one => behind.Contains(one.Item.Name), one => new ReplicaIdentity(Group, one.Index + 1, AddressOf(one.Item), true));
         var groups = new SortedDictionary<string, GroupReplicas>(StringComparer.Ordinal)
         {
             [Group] = new()
             {
                 MasterBrokerId = master + 1,
                 MasterAddress = AddressOf(_brokers[master]),
-                InSync = [.. _brokers.Select((node, index) => new ReplicaIdentity(Group, index + 1, AddressOf(node), true))],
+                InSync = [.. byLag[false]],
+                NotInSync = [.. byLag[true]],
             },
         };
         return request.CreateResponse(ResponseCode.Success, body: new BrokerReplicasInfo(groups).Encode());

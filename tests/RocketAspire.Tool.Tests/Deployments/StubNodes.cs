@@ -22,6 +22,9 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
 
     public ConcurrentDictionary<string, string?> Revisions { get; } = [];
 
+    /// <summary>What the start script of a broker has reported of the offsets repair.</summary>
+    public ConcurrentDictionary<string, string> RepairStates { get; } = [];
+
     /// <summary>The nodes whose logs are shorter than their leader's.</summary>
     public ConcurrentDictionary<string, bool> Lagging { get; } = [];
 
@@ -36,6 +39,9 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
 
     /// <summary>As a broker names it.</summary>
     public string Release { get; set; } = "V4_9_8";
+
+    /// <summary>The used part of each broker's disk.</summary>
+    public string DiskUsed { get; set; } = "0.5";
 
     /// <summary>Whether a DLedger leader transfers its role when it is asked to.</summary>
     public bool HandsOver { get; set; }
@@ -81,6 +87,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                 {
                     ["commitLogMinOffset"] = $"{Stores[node.Name].LogStart}",
                     ["commitLogMaxOffset"] = $"{LogEndOf(node.Name)}",
+                    ["commitLogDiskRatio"] = DiskUsed,
                     ["brokerVersionDesc"] = Release,
                 }).Encode())),
             ];
@@ -125,6 +132,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     public byte[] Settings(RecordedNode node) => Encoding.UTF8.GetBytes(PropertiesFile.Write(
         node.Settings.Lines.ToDictionary(static line => line.Key, static line => line.Value)
             .Where(static line => line.Key != "brokerIP1").Append(new("brokerIP1", HostOf(node)))
+            .Append(new("offsetsRepairState", RepairStates.GetValueOrDefault(node.Name, "skipped")))
             .Append(new("publishedRevision", Revisions[node.Name] ?? ""))));
 
     private byte[] Members() => new ClusterInfo

@@ -43,6 +43,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
         if (Record.CarriesFiles)
             await Compose.With("up", "--no-start", "--no-deps", ComposePublisher.Prepare).RunAsync(token);
         await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token);
+        if (Record.RepairsOffsets) await TryOffsetsRepairAsync(token);
     }
 
     /// <summary>The engine logs all output of a container's first process, so a store is read with <c>exec</c> where possible.</summary>
@@ -84,6 +85,19 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     /// <summary>A container that is stopping still counts as running, and nothing would start it afterwards.</summary>
     protected override Task FinishRestartAsync(RecordedNode node, CancellationToken token) => RestartAsync(node, token);
+
+    /// <summary>The preparation has the brokers' new image, and needs neither their ports nor their network.</summary>
+    /// <exception cref="ToolException">A broker would start without the repair that it needs.</exception>
+    private async Task TryOffsetsRepairAsync(CancellationToken token)
+    {
+        var trial = OffsetsRepair.Functions + "repair_offsets /dev/null /tmp/offsets-repair\n[ $repair_state != failed ]";
+        var shell = Compose.With("run", "--rm", "--no-deps", "-T", "--entrypoint", "sh", ComposePublisher.Prepare) with { Token = token };
+        var answer = await shell.AskAsync("-c", trial);
+        if (answer.IsGood) return;
+        var why = answer.IsLate ? "the trial didn't end" : answer.Reason;
+        throw new ToolException(ToolExit.Failed,
+            $"the brokers would start without the offsets repair in {Record.Image}: {why}; publish with an image that has a JDK");
+    }
 
     /// <summary>Containers that mount the folder run on its machine.</summary>
     private Task<bool> IsLocalAsync(CancellationToken token) => Record.CarriesFiles ? _engine.IsLocalAsync(token) : Task.FromResult(true);

@@ -15,8 +15,6 @@ internal sealed class ComposeSite(ProgressLog log, string image, ReleasePair rel
 
     public override string[] RestartOptions => Compose.ToolOptions;
 
-    public override string[] VerifyOptions => Compose.ToolOptions;
-
     public override string[] PublishSwitches(bool hasThirdHost) =>
     [
         .. Compose.Switches, "--image", image, "--image-tag", releases.Number(IsUpgraded), "--dashboard", "false",

@@ -20,8 +20,6 @@ internal abstract class Site(ProgressLog log) : IAsyncDisposable
     /// <summary>What <c>rocketmq restart</c> needs to reach the nodes.</summary>
     public abstract string[] RestartOptions { get; }
 
-    public virtual string[] VerifyOptions => [];
-
     /// <summary>Whether the nodes are to run the newer of the two releases.</summary>
     public bool IsUpgraded { get; set; }
 

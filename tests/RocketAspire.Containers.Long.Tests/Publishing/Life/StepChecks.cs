@@ -98,7 +98,7 @@ internal sealed class StepChecks(Site site, Ledger ledger, RocketMQAdmin admin, 
 
     public async Task<List<string>> VerifyAsync(int code = 0, string words = "")
     {
-        var run = await site.ToolAsync(["verify", site.Output, .. site.VerifyOptions]);
+        var run = await site.ToolAsync(["verify", site.Output, .. site.RestartOptions]);
         var isRight = run.Code == code && run.Output.Contains(words, StringComparison.Ordinal);
         return isRight ? [] : [$"verify must end with {code} and say '{words}', but ended with {run.Code}:\n{run.Output}"];
     }

@@ -49,7 +49,7 @@ internal sealed class Operator(Site site, params string[] switches)
         Assert.Contains("has handed the lead", Demand(await TryAsync("restart", node.Name)));
     }
 
-    public async Task VerifyAsync() => Demand(await site.ToolAsync(["verify", site.Output, .. site.VerifyOptions]));
+    public async Task VerifyAsync() => Demand(await site.ToolAsync(["verify", site.Output, .. site.RestartOptions]));
 
     /// <summary>Runs a command of the tool with the nodes' account.</summary>
     public async Task<string> AdministerAsync(string command)

@@ -173,3 +173,26 @@ check_access() {
     $(awk -v node="$1" '$1 == node { print $2 }' "$here/stores.txt") 2>&1) ||
     die "$1 would not start as the user $ROCKETMQ_USER: ${why:-its unit names a folder that is missing}; correct that, and run install.sh again"
 }
+
+# The functions of the offsets repair in the installed start script; nothing when it has none.
+offsets_repair_functions() {
+  sed -n '/^build_offsets_agent() /,/ || repair_offsets /p' "$programs/run-node.sh" | sed '$d'
+}
+
+# Builds the offsets repair in a folder of its own, as the start of a broker would. It fails only if the release needs the repair.
+try_offsets_repair() (
+  # shellcheck source=/dev/null
+  . "$etc/rocketmq.env"
+  eval "$(offsets_repair_functions)"
+  trial=$(mktemp -d "$home/repair-trial.XXXXXX")
+  trap 'rm -rf "$trial"' EXIT
+  repair_offsets /dev/null "$trial"
+  [ "${repair_state:-}" != failed ]
+)
+
+# check_offsets_repair NODE: whether a broker would get the repair, with the user and the PATH that it starts with.
+check_offsets_repair() {
+  grep -q "^$1 mqbroker " "$here/nodes.txt" && [ -n "$(offsets_repair_functions)" ] || return 0
+  why=$(as_node "$1" /bin/sh "$programs/restart.sh" --try-repair 2>&1) ||
+    die "$1 would start without the offsets repair (${why##*repair failed: }); install a JDK, or set JAVA_HOME in $etc/rocketmq.env"
+}

@@ -1,8 +1,12 @@
 #!/bin/sh
 # One step of rocketmq restart: restart.sh check|start|restart|renew NODE REVISION.
-# check does nothing else, start leaves a running node alone, and renew restarts it only when it runs with other files.
+# check changes no node, start leaves a running node alone, and renew restarts it only when it runs with other files.
 # shellcheck source=lib.sh
 . "$(dirname -- "$0")/lib.sh"
+if [ "${1:-}" = --try-repair ]; then
+  try_offsets_repair
+  exit
+fi
 [ $# = 3 ] || die "usage: restart.sh check|start|restart|renew NODE REVISION"
 step=$1 node=$2 revision=$3
 conf=$(awk -v node="$node" '$1 == node { print $3 }' "$here/nodes.txt")
@@ -19,7 +23,10 @@ if [ "$step" != start ] && is_up "$node" "$conf"; then
   check_stores "$node" "$conf"
   check_access "$node" "$conf"
 fi
-[ "$step" != check ] || exit 0
+if [ "$step" = check ]; then
+  check_offsets_repair "$node"
+  exit 0
+fi
 # The caller may be gone by now, and a write to its closed pipe would end this script between the stop and the start.
 case $step in
   restart) sh "$here/stop.sh" "$node" >/dev/null ;;
