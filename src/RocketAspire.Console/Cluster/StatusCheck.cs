@@ -1,5 +1,6 @@
 using System.Net;
 using RocketAspire.Operations.Health;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -89,7 +90,9 @@ public static class StatusCheck
         {
             try
             {
-                await gateway.TestAsync(target with { NameServers = [server], Tls = !target.Tls }).ConfigureAwait(false);
+                // The other side of this test is a plain connection, so an unchecked certificate gives nothing more away.
+                var opposite = target with { NameServers = [server], Tls = !target.Tls, Trust = TlsClient.TrustingAll };
+                await gateway.TestAsync(opposite).ConfigureAwait(false);
             }
             catch (Exception e) when (ClusterReader.IsClusterFault(e) && e is not TargetTestException)
             {

@@ -59,7 +59,7 @@ internal static partial class FailureText
             Refusals.BeyondQueue => (ToolExit.WrongArguments, "see rocketmq topic show"),
             Refusals.NeedsRelease => (ToolExit.Failed, "leave that out"),
             Refusals.FixedSetting => (ToolExit.Failed, "change the node's file and restart it"),
-            Refusals.HidesMessages => (ToolExit.Failed, "or add --force to lose them"),
+            Refusals.HidesMessages or Refusals.HidesWaiting => (ToolExit.Failed, "or add --force to lose them"),
             Refusals.UnreadQueues => (ToolExit.Failed, "give at least as many read queues"),
             Refusals.HiddenAccount => (ToolExit.Failed, "give all its settings and permissions, and --force"),
             Refusals.ReadOnlyBroker => (ToolExit.Failed, "use rocketmq broker set {0} brokerPermission=6"),
@@ -72,6 +72,7 @@ internal static partial class FailureText
             Refusals.HasClients => (ToolExit.Failed, "stop them, or use rocketmq offset reset"),
             Refusals.NotWritable => (ToolExit.Failed, "see rocketmq topic route {0}"),
             Refusals.MayBeStored => (ToolExit.Unreachable, "look for it with rocketmq message find {0} before you send it again"),
+            Refusals.NotAcknowledged => (ToolExit.Failed, "see rocketmq doctor before you send it again"),
             _ => (ToolExit.Failed, null),
         };
         advice = refused.Nearest is { } near ? $"did you mean {near}?" : advice is null ? null : refused.Fill(advice);
@@ -80,8 +81,8 @@ internal static partial class FailureText
 
     /// <summary>What to try when a node has accepted the connection; null when it hasn't.</summary>
     public static string? AdviceOnConnection(string reason) =>
-        reason.Contains("TLS:", StringComparison.Ordinal)
-            ? "check that the node offers TLS, and that --trust names the root of its certificate"
+        TlsTrust.IsRefusal(reason) ? TlsTrust.Advice
+        : reason.Contains("TLS:", StringComparison.Ordinal) ? "check that the node offers TLS"
         : reason.Contains("closed by the peer", StringComparison.Ordinal)
             ? "check the address; if the node demands TLS, add --tls or --trust"
         : null;
@@ -100,6 +101,7 @@ internal static partial class FailureText
     private static string Line(string message, string? advice)
     {
         var line = ForDevelopers().Replace(message.ReplaceLineEndings(" "), "").TrimEnd('.', ' ');
+        if (TlsTrust.IsRefusal(line)) return TlsTrust.Explain(line);
         return advice is null || line.Contains(advice, StringComparison.Ordinal) ? line : $"{line}; {advice}";
     }
 
