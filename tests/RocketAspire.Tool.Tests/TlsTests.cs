@@ -65,6 +65,47 @@ public sealed class TlsTests : IDisposable
         (await RunAsync("topic", "list", "-c", "any", "--trust", WriteCertificate())).Failed(3, "no trusted root");
     }
 
+    [Fact]
+    public async Task A_command_on_a_folder_accepts_only_its_certificate_unless_the_user_names_another_trust()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a record has the paths of Linux");
+        await using var server = await RocketMQTestServer.StartAsync(new() { UseTls = true }, Ct);
+        await ToolRun.DoneAsync(server, "adopt", "--output-path", _folder["out"], "--trust-any");
+        var ofFolder = Path.Combine(Directory.CreateDirectory(_folder["out/127.0.0.1/tls"]).FullName, "server.cert.pem");
+        Assert.Contains("no trusted root", (await VerifyAsync()).Output, StringComparison.Ordinal);
+
+        File.Copy(server.CertificatePath!, ofFolder);
+        Assert.Equal(0, (await VerifyAsync()).ExitCode);
+
+        File.Copy(WriteCertificate(), ofFolder, overwrite: true);
+        var refused = await VerifyAsync();
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("is not the one in", refused.Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await VerifyAsync("--trust", server.CertificatePath!)).ExitCode);
+        Assert.Equal(0, (await VerifyAsync("--trust-any")).ExitCode);
+
+        Task<ToolRun> VerifyAsync(params string[] trust) => ToolRun.OfAsync(["verify", _folder["out"], "--tls", .. trust]);
+    }
+
+    [Fact]
+    public async Task A_restart_takes_no_node_with_another_certificate_for_one_that_is_down()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the host is the program true");
+        var port = FreePorts.Next();
+        await using var node = await EmbeddedNameServer.StartAsync(
+            new() { Listen = [new(IPAddress.Loopback, port)], Tls = new() { Mode = TlsMode.Enforcing } },
+            NullLoggerFactory.Instance, TimeProvider.System, Ct);
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1", "--topology", "single", "--proxy", "false",
+            "--port-offset", $"{port - 9876}", "--output-path", _folder["out"]);
+        Directory.CreateDirectory(_folder["out/127.0.0.1/tls"]);
+        File.Copy(WriteCertificate(), _folder["out/127.0.0.1/tls/server.cert.pem"]);
+
+        var run = await ToolRun.OfAsync("restart", _folder["out"], "--tls", "--with", "true");
+
+        run.Failed(3, "namesrv-1", "is not the one in", "--trust FILE");
+        Assert.Equal("", run.Output);
+    }
+
     private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = _folder.Path }, args);
 
     private string WriteCertificate()

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Running;
@@ -108,6 +109,10 @@ internal sealed class RollingRestart
         var failures = cluster.Nodes.Select(static one => one.Failure).OfType<ToolException>();
         var refusal = failures.FirstOrDefault(static failure => failure.ExitCode != ToolExit.Unreachable);
         if (refusal is not null) throw refusal;
+
+        // Such a node runs, so it must not count as one that is down.
+        if (cluster.Nodes.FirstOrDefault(static one => TlsTrust.IsRefusal(one.Failure?.Message ?? "")) is { } distrusted)
+            throw new ToolException(ToolExit.Unreachable, $"{distrusted.Name}: {TlsTrust.Explain(distrusted.Failure!.Message)}");
 
         var otherStore = cluster.Nodes.Select(RecordChecks.WhyAnotherStore).OfType<string>().FirstOrDefault();
         if (otherStore is not null)

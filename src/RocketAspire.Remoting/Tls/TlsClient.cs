@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -12,10 +13,11 @@ public sealed class TlsClient
     private readonly X509Certificate2Collection? _roots;
     private readonly TlsIdentity _identity;
     private readonly bool _checksName;
+    private readonly bool _isExact;
 
-    private TlsClient(TlsIdentity identity, bool checksName = false)
+    private TlsClient(TlsIdentity identity, bool checksName = false, bool isExact = false)
     {
-        (_identity, _checksName) = (identity, checksName);
+        (_identity, _checksName, _isExact) = (identity, checksName, isExact);
         _certificate = TlsCertificates.Load(identity);
         _roots = identity.Authenticate ? TlsCertificates.LoadRoots(identity.TrustCertPath) : null;
     }
@@ -34,6 +36,16 @@ public sealed class TlsClient
     public static TlsClient CheckingName(string? trustCertPath) =>
         new(new(null, null, null, Authenticate: true, trustCertPath), checksName: true);
 
+    /// <summary>Accepts only a server with this very certificate, whatever host it names and whoever has signed it.</summary>
+    /// <param name="certPath">A PEM file whose first certificate is the server's.</param>
+    /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static TlsClient CheckingExactly(string certPath)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(certPath);
+        return new(new(null, null, null, Authenticate: true, certPath), isExact: true);
+    }
+
     /// <summary>Null when the settings say plain.</summary>
     /// <exception cref="InvalidDataException">A certificate can't be used; one line that names the file.</exception>
     public static TlsClient? Create(TlsSettings settings) =>
@@ -49,7 +61,7 @@ public sealed class TlsClient
     {
         ArgumentException.ThrowIfNullOrEmpty(certPath);
         ArgumentException.ThrowIfNullOrEmpty(keyPath);
-        return new(_identity with { CertPath = certPath, KeyPath = keyPath }, _checksName);
+        return new(_identity with { CertPath = certPath, KeyPath = keyPath }, _checksName, _isExact);
     }
 
     internal async ValueTask<Stream> ConnectAsync(Stream stream, string host, CancellationToken cancellationToken)
@@ -82,6 +94,12 @@ public sealed class TlsClient
     {
         if (!_identity.Authenticate) return true;
         if (shown is null) return false;
+        if (_isExact)
+        {
+            if (_roots![0].RawDataMemory.Span.SequenceEqual(shown.GetRawCertData())) return true;
+            throw new AuthenticationException($"the certificate {shown.Subject} is not the one in {_identity.TrustCertPath}");
+        }
+
         if (!TlsCertificates.IsTrusted(shown, chain, errors, _roots))
             throw new AuthenticationException($"the certificate {shown.Subject} has no trusted root, or is out of date");
         var isNameWrong = _checksName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);

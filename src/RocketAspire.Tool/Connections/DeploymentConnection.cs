@@ -3,10 +3,11 @@ using RocketAspire.Clusters.Access;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Tool.Connections;
 
-/// <summary>The account and the TLS mode for a published cluster. Those of its folder apply unless the user gives others.</summary>
+/// <summary>The account and the certificates for a published cluster. Those of its folder apply unless the user gives others.</summary>
 internal static class DeploymentConnection
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
@@ -47,11 +48,24 @@ internal static class DeploymentConnection
         var options = (choice with
         {
             NameServers = string.Join(';', nodes.Where(static node => node.IsNameServer).Select(static node => node.Address)),
-            TrustsAny = choice.TrustsAny || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
+            Tls = choice.Tls || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
+            // Tunnels and published ports reach a node under other names than its certificate has.
+            TrustsAny = choice.NamesTrust,
             Timeout = choice.Timeout ?? RequestTimeout,
         }).ToOptions(host);
+        if (options.Tls is not { } tls) return options;
+
         var folder = Path.Combine([deployment.Folder.Path, .. deployment.Record.Hosts.Intersect([nodes[0].Host]), PublishedTls.FolderName]);
+        var ofServer = Path.Combine(folder, "server.cert.pem");
         var (certificate, key) = (Path.Combine(folder, "client.cert.pem"), Path.Combine(folder, "client.key.pem"));
-        return File.Exists(key) ? options with { Tls = options.Tls?.WithCertificate(certificate, key) } : options;
+        try
+        {
+            if (!choice.NamesTrust && File.Exists(ofServer)) tls = TlsClient.CheckingExactly(ofServer);
+            return options with { Tls = File.Exists(key) ? tls.WithCertificate(certificate, key) : tls };
+        }
+        catch (InvalidDataException e)
+        {
+            throw new ToolException(ToolExit.Failed, e.Message + "; publish into the folder again", e);
+        }
     }
 }
