@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
@@ -192,6 +193,19 @@ public sealed class CheckTests
                         },
             InForce = SoundFacts.Set(b.InForce!, "diskSpaceWarningLevelRatio", "90")
         }), also: "settings");
+    }
+
+    [Theory]
+    [InlineData("0.84", "85", null)]
+    [InlineData("0.85", "85", DoctorSeverity.Fail)]
+    [InlineData("0.85", "98", DoctorSeverity.Warn)]
+    public void A_disk_alarms_from_85_percent_on_and_fails_where_its_broker_deletes_early(string used, string limit, DoctorSeverity? wanted)
+    {
+        var runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = used };
+
+        var finding = StoreCheck.OfDisk("broker-a", runtime, key => key == "diskSpaceCleanForciblyRatio" ? limit : null);
+
+        Assert.Equal(wanted, finding?.Severity);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -158,18 +159,26 @@ public sealed class HandoverTests : IAsyncLifetime
     public async Task A_restart_restarts_a_replica_once_that_stays_out_of_sync_after_its_handover(bool helps)
     {
         const string Third = "broker-a-n2";
+        var limit = TimeSpan.FromSeconds(30);
+        _nodes.Release = "V5_3_3";
+        var connections = _controllers.Connections;
+        connections.AddRange([ConnectionOf(_master), ConnectionOf(Third)]);
         _deployment.Restarted = node =>
         {
-            if (node == _master) _nodes.Lagging[Third] = true;
-            else if (helps) _nodes.Lagging.Clear();
+            if (node == _master) connections.RemoveAt(1);
+            else if (helps) connections.Add(ConnectionOf(Third));
         };
-        _controllers.OutOfSync = () => _nodes.Lagging.Keys;
-        _time.Step = () => _nodes.Lagging.IsEmpty ? TimeSpan.Zero : Eventually.Limit / 4;
+        _controllers.OutOfSync = () =>
+        {
+            if (connections.Count == 2) return [];
+            _time.Skip(limit / 2);
+            return [Third];
+        };
 
-        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Token));
+        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Token, limit));
 
+        Assert.True(helps == failure is null, failure?.Message);
         Assert.Equal([_master, Third], _deployment.Order);
-        Assert.Equal(helps, failure is null);
     }
 
     [Theory]
@@ -222,8 +231,7 @@ public sealed class HandoverTests : IAsyncLifetime
     public async Task A_replica_that_copies_from_the_former_master_is_the_only_suspect_so_that_it_may_restart()
     {
         _nodes.Release = "V5_3_3";
-        var connected = _nodes.HostOf(_deployment.Record.Find("broker-a-n1")!);
-        _controllers.Connections.Add(new(connected + ":40000", 100, 0, true, 0, 100));
+        _controllers.Connections.Add(ConnectionOf("broker-a-n1"));
         await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
 
         var faults = await new LogCheck(cluster.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
@@ -231,15 +239,18 @@ public sealed class HandoverTests : IAsyncLifetime
         Assert.Equal(["broker-a-n2"], Assert.Single(faults).Suspects);
     }
 
+    private HaConnectionInfo ConnectionOf(string node) =>
+        new(_nodes.HostOf(_deployment.Record.Find(node)!) + ":40000", 100, 0, true, 0, 100);
+
     private Task<ToolRun> ElectAsync()
     {
         var server = _nodes.Addresses["namesrv-1"];
         return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server);
     }
 
-    private Task<int> RestartAsync(string[] named, CancellationToken token)
+    private Task<int> RestartAsync(string[] named, CancellationToken token, TimeSpan? limit = null)
     {
-        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), _said.Add);
+        var restart = new RollingRestart(_deployment, Options, new(limit ?? Eventually.Limit), _said.Add);
         restart.Named.AddRange(named);
         _unrepaired = restart.Unrepaired;
         return restart.RunAsync(token);
