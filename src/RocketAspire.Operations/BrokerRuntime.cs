@@ -52,13 +52,16 @@ internal static class BrokerRuntime
         /// <summary>Whether the broker has stored messages that its queues don't show yet.</summary>
         public bool IsDispatching => Whole(runtime, "dispatchBehindBytes") > 0;
 
+        /// <summary>The timers that the broker hasn't taken from their queue yet.</summary>
+        public long? UnreadTimers => Whole(runtime, "timerOffsetBehind");
+
         /// <summary>The timers that wait, including those that the broker hasn't taken from their queue yet.</summary>
         public long? WaitingTimers
         {
             get
             {
                 if (Whole(runtime, "timerCongestNum") is not { } taken) return null;
-                if (Whole(runtime, "timerOffsetBehind") is not { } notTaken) return null;
+                if (runtime.UnreadTimers is not { } notTaken) return null;
                 // Apache's broker subtracts each recall, also one that has no message.
                 return Math.Abs(taken) + Math.Max(0, notTaken);
             }

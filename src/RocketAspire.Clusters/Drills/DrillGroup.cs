@@ -45,7 +45,7 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
         var others = nodes.Addresses.Keys.Where(node => node != leader.Name).ToList();
         var answers = await Task.WhenAll(others.Select(node => NodeAnswer.OfAsync(ReadAsync(node, token)))).ConfigureAwait(false);
         var faults = others.Where((_, index) => answers[index].Value is null)
-            .Select(static node => ReplicationFault.Broken($"{node} doesn't answer", RecoveryAdvice.Start, node)).ToList();
+            .Select(static node => ReplicationFault.Broken($"{node} doesn't answer", new RecoveryAdvice(node).Start, node)).ToList();
         var group = new ReplicaGroup(leader, [.. answers.Select(static one => one.Value).OfType<ReplicaNode>()], faults.Count == 0);
         faults.AddRange(await new LogCheck(connection, token).RunAsync(group).ConfigureAwait(false));
         var info = await _admin.GetClusterInfoAsync(token).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Protocol.Config;
@@ -59,11 +60,8 @@ internal static class StartGuard
         verdict.StartsWith(Refused, StringComparison.Ordinal) ? WithFolder(verdict[Refused.Length..].Trim(), folder) : null;
 
     /// <summary>A node doesn't know the folder from which it was published.</summary>
-    public static string WithFolder(string refusal, string folder)
-    {
-        var argument = folder.Contains(' ', StringComparison.Ordinal) ? $"\"{folder}\"" : folder;
-        return refusal.Replace("recover FOLDER", "recover " + argument, StringComparison.Ordinal);
-    }
+    public static string WithFolder(string refusal, string folder) =>
+        refusal.Replace("recover FOLDER", "recover " + RecoveryAdvice.Argument(folder), StringComparison.Ordinal);
 
     private static string AddressOf(BrokerNode broker, ApacheRelease? release)
     {

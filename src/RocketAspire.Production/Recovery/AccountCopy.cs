@@ -30,15 +30,17 @@ internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, Ca
         return missing;
     }
 
-    public async Task RunAsync(Action<string> say)
+    /// <returns>Why accounts are still missing.</returns>
+    public async Task<List<string>> RunAsync(Action<string> say)
     {
+        List<string> failures = [];
         foreach (var (name, source) in await MissingAsync())
         {
             var user = await _admin.Users.GetAsync(source.Address, name, token);
             var policies = await _admin.Users.GetPoliciesAsync(source.Address, name, token);
             if (string.IsNullOrEmpty(user?.Password?.Trim('*')))
             {
-                say($"{source.Name} doesn't tell the secret of {name}; --set-aside {target.Name} copies its files of accounts instead");
+                failures.Add($"{source.Name} doesn't tell the secret of {name}; --set-aside {target.Name} copies its files instead");
                 continue;
             }
 
@@ -51,6 +53,8 @@ internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, Ca
 
             say($"copied the account {name} from {source.Name} to {target.Name}");
         }
+
+        return failures;
     }
 
     private static bool HasUsers(RunningNode node) => node is { Failure: null, Node.Broker.HasUsers: true };

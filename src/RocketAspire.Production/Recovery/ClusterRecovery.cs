@@ -59,6 +59,7 @@ internal sealed class ClusterRecovery
         }
 
         await RenewOthersAsync(plan);
+        if (Outcome.Failures.Count > 0) throw new ToolException(ToolExit.Failed, string.Join("; ", Outcome.Failures));
     }
 
     private async Task BringBackAsync(RecoveryPlan plan)
@@ -71,6 +72,13 @@ internal sealed class ClusterRecovery
         {
             await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release");
             await _watch.StartAsync(node);
+        }
+
+        foreach (var node in plan.QueueRebuilds)
+        {
+            var hasMaster = !plan.Rebuilds.Any(one => one.Target.Group == node.Group && one.Target.Broker!.IsMaster);
+            if (hasMaster) await PrepareClientsAsync(node);
+            await new QueueRebuild(_watch, node, Outcome).RunAsync();
         }
 
         // Masters come first: they end the outage, and are then the sources of their slaves.
@@ -129,7 +137,9 @@ internal sealed class ClusterRecovery
         if (hasRestarted) await _watch.AwaitSyncAsync(node);
         if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync();
         await using var cluster = await _watch.LookAsync();
-        await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say);
+        Outcome.Failures.AddRange(await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say));
+        var asReplica = cluster.ReplicasOf(node.Group!)?.Copies.Where(copy => copy.Name == node.Name) ?? [];
+        await new TimerCatchUp(cluster.Connection, _watch.Wait, _watch.Token).AwaitAsync(asReplica);
         _watch.Say($"{node.Name} runs, and has caught up");
     }
 
@@ -144,7 +154,7 @@ internal sealed class ClusterRecovery
             var restart = new RollingRestart(deployment, _watch.Options, _settings, _watch.Say) { Before = [.. plan.Before] };
             await restart.RunAsync(_watch.Token);
             await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync);
-            if (restart.Unrepaired.Count > 0) throw new ToolException(ToolExit.Failed, string.Join("; ", restart.Unrepaired));
+            Outcome.Failures.AddRange(restart.Unrepaired);
             return;
         }
 

@@ -86,7 +86,8 @@ internal sealed record ClusterWatch(
             if (why is null) return;
             if (shortestLag < before) continue;
             var isStalledFollower = node.Broker!.IsDLedger && shortestLag < long.MaxValue;
-            throw Wait.Expired(node.Name, isStalledFollower ? $"{why}; restart it with rocketmq restart FOLDER {node.Name}" : why);
+            var advice = new RecoveryAdvice(node.Name, Deployment.Folder.Path);
+            throw Wait.Expired(node.Name, isStalledFollower ? $"{why}; restart it with {advice.Restart}" : why);
         }
 
         async Task<string?> WhyNotInSyncAsync(RunningCluster cluster)

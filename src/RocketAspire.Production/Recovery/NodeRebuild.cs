@@ -66,7 +66,7 @@ internal sealed class NodeRebuild(Rebuild rebuild, ClusterWatch watch, Survivors
         var canLead = _node.Broker!.IsMaster || _node.Broker.HasElectedMaster;
         if (rebuild.MayDiffer || !canLead) return;
         var state = await _target.InspectAsync();
-        await OwnMessages.DemandNoneAsync(_target, state, end: null, source, watch.Say);
+        await OwnMessages.DemandNoneAsync(_target, state, end: null, source, watch.Deployment.Folder.Path, watch.Say);
     }
 
     private async Task RepairTablesAsync(RunningCluster cluster, RunningNode slave, StoreState state)

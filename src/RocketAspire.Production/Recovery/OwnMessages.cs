@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Stores;
 
@@ -12,13 +13,15 @@ internal static class OwnMessages
 
     /// <param name="end">Where the log of a running target ends; null for a stopped one.</param>
     /// <exception cref="ToolException">The source lacks a part of the target's log.</exception>
-    public static async Task DemandNoneAsync(NodeStore target, StoreState state, long? end, NodeStore source, Action<string> say)
+    public static async Task DemandNoneAsync(
+        NodeStore target, StoreState state, long? end, NodeStore source, string folder, Action<string> say)
     {
         var own = await new ByteComparison(target, source, say).FirstOwnByteAsync(state, end);
         if (own is null) return;
         List<string> ways = [];
+        var restart = "rocketmq restart " + RecoveryAdvice.Argument(folder);
         if (source.Node.Broker!.IsMaster) ways.Add($"if {source.Name} has lost messages, recover that node instead");
-        else if (end is null) ways.Add($"if its store is intact, {target.Name} only needs a start: rocketmq restart FOLDER");
+        else if (end is null) ways.Add($"if its store is intact, {target.Name} only needs a start: {restart}");
         if (state.IsHeld) ways.Add($"before it can start with its store, delete {target.Root}/recovering");
         ways.Add(HowToSave(target.Name));
         throw new ToolException(ToolExit.Failed,

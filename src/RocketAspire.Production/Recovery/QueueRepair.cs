@@ -1,7 +1,9 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Running;
@@ -32,12 +34,13 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
         var own = await QueuesOfAsync(NodeStore.Of(watch.Deployment, node, isRunning: true, watch.Token));
         var all = ofLeader.Union(own).ToList();
         var admin = cluster.Admin;
-        var verdicts = await FewAtATime.SelectAsync(all, one => DiffersAsync(admin, cluster[node], leader, one), watch.Token);
+        var verdicts = await FewAtATime.SelectAsync(all, one => DiffersAsync(cluster, leader, one), watch.Token);
         var wrong = all.Where((_, index) => verdicts[index]).ToList();
+        if (wrong.Count > 0) wrong = await TrustedAsync(cluster, leader, wrong);
         if (wrong.Count == 0) return false;
 
         var described = DoctorChecks.Count(wrong.Count, "queue") + DoctorChecks.Examples(wrong.Select(static one => one.Topic));
-        watch.Say($"stopping {node.Name}, which gets {described} of expired messages or deleted topics from {leader.Name}");
+        watch.Say($"stopping {node.Name}, which gets {described} that its log didn't give it from {leader.Name}");
         await ReplaceAsync(wrong, source, () => EndsAsync(admin, leader, wrong));
         return true;
     }
@@ -46,6 +49,17 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
     {
         var topics = (await store.InspectAsync()).Queues;
         return [.. topics.SelectMany(static topic => topic.Select(id => new QueueFolder(topic.Key, id)))];
+    }
+
+    /// <summary>Leaves out the queues that only the replica may have right. A leader can have inherited a gap.</summary>
+    private async Task<List<QueueFolder>> TrustedAsync(RunningCluster cluster, RunningNode leader, List<QueueFolder> queues)
+    {
+        var pair = new ReplicaGroup(leader.Replica, [cluster[node].Replica], IsComplete: false);
+        var faults = await new FullCopyCheck(cluster.Connection, watch.Token).RunAsync(pair);
+        if (faults.Find(one => one.ConcernsQueuesOf(leader.Name)) is not { } fault) return queues;
+        if (!fault.IsRemark) throw new ToolException(ToolExit.Failed, $"{fault.Finding.Message}; {fault.Finding.NextStep}");
+        var ends = await EndsAsync(cluster.Admin, leader, queues);
+        return [.. queues.Where((_, index) => ends[index] > 0)];
     }
 
     private async Task ReplaceAsync(List<QueueFolder> queues, NodeStore source, Func<Task<long[]>> endsAsync)
@@ -73,24 +87,28 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
     private Task<long[]> EndsAsync(RocketMQAdmin admin, RunningNode broker, List<QueueFolder> queues) =>
         FewAtATime.SelectAsync(queues, one => admin.GetMaxOffsetAsync(broker.Address, one.Topic, one.Id, watch.Token), watch.Token);
 
-    private async Task<bool> DiffersAsync(RocketMQAdmin admin, RunningNode replica, RunningNode leader, QueueFolder queue)
+    private async Task<bool> DiffersAsync(RunningCluster cluster, RunningNode leader, QueueFolder queue)
     {
-        var (topic, id) = queue;
-        var ownEnd = await admin.GetMaxOffsetAsync(replica.Address, topic, id, watch.Token);
-        var start = await admin.GetMinOffsetAsync(leader.Address, topic, id, watch.Token);
-        var end = await admin.GetMaxOffsetAsync(leader.Address, topic, id, watch.Token);
-        if (start >= end) return ownEnd != end;
+        var replica = cluster[node];
+        var queries = new BrokerQueries(cluster.Connection, watch.Token);
+        var own = await RangeAsync(replica);
+        var wanted = await RangeAsync(leader);
+        if (wanted.Count == 0) return own.End != wanted.End;
+        if (own.End == 0)
+        {
+            // A queue may be missing only if its messages have expired at the replica, or have come since the look at it.
+            var first = await queries.FirstPositionAsync(leader.Address, wanted);
+            var last = await queries.FirstPositionAsync(leader.Address, wanted.From(wanted.End - 1));
+            return first < replica.Runtime.DispatchedEnd && last >= replica.Runtime.LogStart;
+        }
 
         // A topic that was created again within the log begins at 0.
-        if (start > 0 || ownEnd == 0) return false;
-        if (await admin.GetMinOffsetAsync(replica.Address, topic, id, watch.Token) > 0) return true;
-        return await FirstRecordAsync(replica) != await FirstRecordAsync(leader);
+        if (wanted.First > 0) return false;
+        if (own.First > 0) return true;
+        return await queries.FirstPositionAsync(replica.Address, own) != await queries.FirstPositionAsync(leader.Address, wanted);
 
-        async Task<long> FirstRecordAsync(RunningNode broker)
-        {
-            var found = await admin.Messages.GetQueueEntriesAsync(broker.Address, topic, id, 0, 1, null, watch.Token);
-            return found.Entries.Select(static entry => entry.PhysicOffset).FirstOrDefault(-1);
-        }
+        Task<QueueRange> RangeAsync(RunningNode broker) =>
+            new BrokerReader(cluster.Context(watch.Token), broker.Address).QueueAsync(queue.Topic, queue.Id);
     }
 
     private sealed record QueueFolder(string Topic, int Id);

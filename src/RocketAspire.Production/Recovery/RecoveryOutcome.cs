@@ -15,6 +15,9 @@ internal sealed class RecoveryOutcome(ClusterRecord record)
     /// <summary>For each rebuilt master, the running consumers that have yet to be moved back.</summary>
     public Dictionary<RecordedNode, ConsumersAhead> Unmoved { get; } = [];
 
+    /// <summary>What the recovery couldn't do, and has gone on without.</summary>
+    public List<string> Failures { get; } = [];
+
     public void Note(string line) => _notes.Add(line);
 
     public void NoteSetAside(Rebuild rebuild, IEnumerable<string> folders)
@@ -23,6 +26,14 @@ internal sealed class RecoveryOutcome(ClusterRecord record)
             ? "it may have messages that the cluster lacks, and docs/recovery.md shows how to save them"
             : "delete it when you no longer need it";
         Note($"the former store of {rebuild.Target.Name} is in {string.Join(" and ", folders)} on {rebuild.Target.Host}; {advice}");
+    }
+
+    public void NoteQueues(RecordedNode node, string folder)
+    {
+        Note($"the former queues and timers of {node.Name} are in {folder} on {node.Host}; delete it when you no longer need it");
+        if (!node.Broker!.IsMaster) return;
+        Note($"groups may have passed messages that {node.Name} has hidden; to get them, stop each group and run rocketmq offset reset, "
+            + "as \"Repair queues that hide messages\" in docs/recovery.md shows");
     }
 
     /// <param name="lastStoredAt">The time of the slave's last message; null when it has none.</param>

@@ -15,9 +15,12 @@ internal sealed record RecoveryPlan(IReadOnlyList<RecordedNode> Targets, IReadOn
     /// <summary>The brokers that don't answer, and keep their stores.</summary>
     public IReadOnlyList<RecordedNode> Starts { get; init; } = [];
 
+    /// <summary>The running brokers that build their queues from the log again. A group's source comes first.</summary>
+    public IReadOnlyList<RecordedNode> QueueRebuilds { get; init; } = [];
+
     /// <summary>What the nodes have answered before the first change.</summary>
     public IReadOnlyList<RunningNode> Before { get; init; } = [];
 
-    /// <summary>What no survivor has.</summary>
+    /// <summary>What no survivor has, and what may repeat.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -7,7 +7,6 @@ using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Stores;
 using RocketAspire.Production.Targets;
-using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Recovery;
 
@@ -15,17 +14,9 @@ namespace RocketAspire.Production.Recovery;
 /// <param name="say">Receives the progress.</param>
 internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster cluster, Action<string> say, CancellationToken token)
 {
-    private static readonly string[] LayoutOfReplica = [BrokerConf.MappedFileSizeCommitLog.Name];
-
-    /// <summary>A master also gets the queues, timers and tables of its slave.</summary>
-    private static readonly string[] LayoutOfMaster =
-    [
-        .. LayoutOfReplica, "mappedFileSizeConsumeQueue", "mappedFileSizeTimerLog", "timerPrecisionMs", "maxHashSlotNum", "maxIndexNum",
-        "storeType", "configManagerVersion",
-    ];
-
     private readonly List<Rebuild> _rebuilds = [];
     private readonly List<RecordedNode> _starts = [];
+    private readonly List<RecordedNode> _queueRebuilds = [];
     private readonly List<string> _warnings = [];
     private readonly List<string> _lines = [];
     private readonly DiskSpace _space = new();
@@ -47,44 +38,56 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         if (outdated.Count > 0) _lines.Add($"restart {RecordedNode.Names(outdated)} with the files of this publish, one at a time");
         var silent = cluster.Nodes.Where(one => one.Failure is not null && !targets.Has(one.Name)).Select(static one => one.Node).ToList();
         if (silent.Count > 0) _lines.Add($"leave {RecordedNode.Names(silent)} down, which you haven't named");
-        return new(targets.Nodes, _rebuilds, _lines) { Starts = _starts, Before = cluster.Nodes, Warnings = [.. _warnings.Distinct()] };
+        return new(targets.Nodes, _rebuilds, _lines)
+        {
+            Starts = _starts,
+            QueueRebuilds = _queueRebuilds,
+            Before = cluster.Nodes,
+            Warnings = [.. _warnings.Distinct()],
+        };
     }
-
-    private static void CheckLayout(RecordedNode target, RecordedNode source)
-    {
-        var keys = target.Broker!.IsMaster ? LayoutOfMaster : LayoutOfReplica;
-        var other = keys.FirstOrDefault(key => BoundSettings.ValueOf(target.Settings, key) != BoundSettings.ValueOf(source.Settings, key));
-        if (other is null) return;
-        throw new ToolException(ToolExit.Failed, $"{target.Name} couldn't read the files of {source.Name}, because they differ in {other}; "
-            + $"give it the same value in {RecordFile.Name} and in the AppHost, publish, and install");
-    }
-
-    private static bool HasTablesInRocksDb(RunningNode node) =>
-        node.Settings.GetValueOrDefault("configManagerVersion") == "v2"
-        || string.Equals(node.Settings.GetValueOrDefault("storeType"), "defaultRocksDB", StringComparison.OrdinalIgnoreCase);
 
     private async Task PlanGroupAsync(IGrouping<string, RunningNode> group, RecoveryTargets targets)
     {
         var choice = new SourceChoice(cluster, group, token);
         var damaged = await choice.DamagedAsync(targets);
         var nodes = damaged.ConvertAll(static one => one.Node);
-        foreach (var sound in group.Where(one => targets.Has(one.Name)).Except(nodes))
+        var kept = group.Where(one => targets.Has(one.Name)).Except(nodes).ToList();
+        foreach (var node in kept)
         {
-            var accounts = await new AccountCopy(cluster, sound, token).MissingAsync();
+            var accounts = await new AccountCopy(cluster, node, token).MissingAsync();
             var gets = accounts.Count == 0 ? "" : $"; it gets the accounts {string.Join(", ", accounts.Keys)}";
-            _lines.Add($"{sound.Name} runs, and keeps its store{gets}");
+            _lines.Add($"{node.Name} runs, and keeps its store{gets}");
         }
 
-        if (damaged.Count == 0) return;
-        var source = await choice.SourceForAsync(nodes);
+        var source = damaged.Count > 0 ? await choice.SourceForAsync(nodes) : choice.Leader ?? kept[0];
+        var firstLine = _lines.Count;
         // A node that still runs stops only after the others are back.
         foreach (var (node, why) in damaged.OrderBy(static one => one.Node.Failure is null))
             await PlanRebuildAsync(node, why, source, targets.MayDiffer.Contains(node.Name));
+
+        var rebuildsMaster = _rebuilds.Exists(one => one.Target.Group == group.Key && one.Target.Broker!.IsMaster);
+        var queueChoice = new QueueRebuildChoice(cluster, source, rebuildsMaster, token);
+        var withNewQueues = await queueChoice.ChooseAsync(kept, targets.RebuildsQueues);
+        foreach (var (node, _) in withNewQueues) PlanQueueRebuild(node, isMastersSource: rebuildsMaster && node == source);
+        _lines.InsertRange(firstLine, withNewQueues.Select(static one => $"restart {one.Node.Name} with queues from its log: {one.Why}"));
+        // The ends of queues that will be rebuilt tell nothing yet.
+        if (rebuildsMaster && !_queueRebuilds.Contains(source.Node)) await PlanOffsetsAsync(source);
+    }
+
+    private void PlanQueueRebuild(RunningNode node, bool isMastersSource)
+    {
+        StoreRules.DemandNoRocksDb(node);
+        StoreRules.DemandWholeLogIsRead(node.Node, node, deployment.Record.Release);
+        _queueRebuilds.Add(node.Node);
+        if (!node.Node.Broker!.IsMaster && !isMastersSource) return;
+        _warnings.Add($"{node.Node.Group} can deliver the timed and delayed messages and the retries in its log again, and the deleted "
+            + "messages of a topic that was created again, because nothing tells which of them its queues have hidden");
     }
 
     private async Task PlanRebuildAsync(RunningNode node, string why, RunningNode survivor, bool mayDiffer)
     {
-        CheckLayout(node.Node, survivor.Node);
+        StoreRules.DemandSameLayout(node.Node, survivor.Node);
         var logEnd = survivor.Runtime.LogEnd
             ?? throw new ToolException(ToolExit.Unreachable, $"{survivor.Name} didn't tell where its log ends");
         var source = NodeStore.Of(deployment, survivor.Node, isRunning: true, token);
@@ -92,7 +95,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         var ofSource = await source.InspectAsync();
         var ofTarget = await target.InspectAsync();
         StoreCopy.FilesUpTo(logEnd, ofSource, source);
-        if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, say);
+        if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, node.Folder, say);
         // A replica that its platform has started may have opened its store during the comparison.
         if (!node.Node.Broker!.IsMaster) ofTarget = await target.InspectAsync();
         var mayStart = !mayDiffer && node.Failure is not null && ofTarget.IsWhole;
@@ -103,6 +106,11 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
             return;
         }
 
+        StoreRules.DemandNoRocksDb(survivor);
+        StoreRules.DemandNoRocksDb(node);
+        // A master gets its queues, and a node of an elected group builds them while it runs.
+        var buildsQueuesAtStart = !node.Node.Broker.IsMaster && !node.Node.Broker.HasElectedMaster;
+        if (buildsQueuesAtStart) StoreRules.DemandWholeLogIsRead(node.Node, survivor, deployment.Record.Release);
         _space.Reserve(target, ofTarget, ofSource, logEnd);
         await WarnOfGapsAsync(node.Node, survivor);
         _rebuilds.Add(new(node.Node, survivor.Node, mayDiffer));
@@ -110,7 +118,6 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         var first = hasStore ? $"stop {node.Name}, set its store aside, and rebuild it" : $"rebuild {node.Name}";
         if (!hasStore) why += ofTarget.IsPartialCopy ? ", and its store is a partial copy" : ", and its store is empty";
         _lines.Add($"{first} from {survivor.Name} ({StoreCopy.Size(StoreCopy.LogBytes(ofSource, logEnd))} of messages): {why}");
-        if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor);
     }
 
     /// <summary>A master with all messages has newer tables than its slave, and a replica with an open store is still starting.</summary>
@@ -139,14 +146,6 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         var log = await SurvivingLog.ReadAsync(cluster.Connection, slave.Address, token);
         var ahead = await ConsumersAhead.FindAsync(cluster.Connection, slave, log, [], token);
         if (ahead.Ends.Count == 0) return;
-        if (HasTablesInRocksDb(slave))
-        {
-            var ends = ahead.Ends.Select(static one => $"{one.Key.Group} in queue {one.Key.Queue} of {one.Key.Topic} to {one.Value}");
-            throw new ToolException(ToolExit.Failed, $"{slave.Name} has offsets beyond its queues in RocksDB, where this command can't "
-                + "lower them; stop these groups, and set their offsets at that slave with RocketMQAdmin.Groups.SetOffsetAsync: "
-                + string.Join(", ", ends));
-        }
-
         _lines.Add($"lower {OffsetKey.Describe([.. ahead.Ends.Keys])} to the ends of the queues of {slave.Name}");
         _lines.AddRange(ahead.Warnings());
     }

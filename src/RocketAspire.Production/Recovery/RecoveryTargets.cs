@@ -7,6 +7,9 @@ namespace RocketAspire.Production.Recovery;
 /// <param name="MayDiffer">The names behind <c>--set-aside</c>.</param>
 internal sealed record RecoveryTargets(IReadOnlyList<RecordedNode> Nodes, IReadOnlyList<string> MayDiffer)
 {
+    /// <summary>Whether the running masters and slaves among them build their queues again, also without a proven fault.</summary>
+    public bool RebuildsQueues { get; init; }
+
     /// <param name="names">Nodes and hosts.</param>
     /// <exception cref="ToolException">The record has no such name.</exception>
     public static RecoveryTargets Of(ClusterRecord record, IReadOnlyList<string> names, IReadOnlyList<string> mayDiffer)

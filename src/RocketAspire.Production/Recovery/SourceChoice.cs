@@ -13,6 +13,9 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
     private readonly RunningNode? _leader =
         group.FirstOrDefault(static one => one is { Failure: null, Node.Broker.IsMaster: true }) ?? cluster.LeaderOf(group);
 
+    /// <summary>Null when the group has no running master.</summary>
+    public RunningNode? Leader => _leader;
+
     /// <returns>The named nodes that don't answer or are no full copy, each with the reason.</returns>
     public async Task<List<(RunningNode Node, string Why)>> DamagedAsync(RecoveryTargets targets)
     {
@@ -48,7 +51,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         if (_leader?.Node.Broker!.HasElectedMaster == true)
         {
             throw new ToolException(ToolExit.Failed,
-                $"{_leader.Name} leads {group.Key}; first move the lead with rocketmq restart FOLDER {_leader.Name}");
+                $"{_leader.Name} leads {group.Key}; first move the lead with {_leader.Advice.Restart}");
         }
 
         // A slave with a longer log than its new master's would never follow it.
@@ -89,13 +92,15 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);
         var connection = cluster.Connection;
         var faults = await new FullCopyCheck(connection, token).RunAsync(replicas);
+        // With fixed roles, a node builds such queues again and keeps its store.
+        if (!node.Node.Broker!.HasElectedMaster) faults.RemoveAll(static fault => fault.Cause == FaultCause.OwnQueues);
         var ofNode = faults.Find(fault => IsFailure(fault) && fault.Suspects.Contains(node.Name));
         if (ofNode is not null) return ofNode.Finding.Message;
-        if (node.Node.Broker!.HasElectedMaster) return null;
+        if (node.Node.Broker.HasElectedMaster) return null;
 
         var latest = await new BrokerQueries(connection, token).RuntimeAsync(_leader.Address);
         if (copies.Find(copy => copy.LogEnd > latest.LogEnd) is { } longer) return $"{longer.Name} has a longer log than {_leader.Name}";
-        if (faults.Find(static fault => fault.Finding.NextStep == RecoveryAdvice.OfDifferentLogs) is { } difference)
+        if (faults.Find(static fault => fault.Cause == FaultCause.DifferentLogs) is { } difference)
         {
             // Only the slave's queues may be damaged, and the master would get those.
             if (targets.MayDiffer.Contains(node.Name)) return difference.Finding.Message;

@@ -97,6 +97,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         {
             var unknownTables = await AwaitTablesAsync(cluster, group!, token);
             if (unknownTables is not null) return unknownTables;
+            if (group!.Leader.Node.HasElectedMaster) await new TimerCatchUp(cluster.Connection, wait, token).AwaitAsync(group.Copies);
         }
 
         var successors = leads ? await Successors.OfAsync(group!, cluster.Connection, token) : new([]);
@@ -223,7 +224,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             why ??= await AwaitNewLeaderAsync(cluster, group, token);
         });
         if (why is not null) successors.DemandAll(name);
-        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {AccountCheck.Advice}");
+        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {successors.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
         return why is null;
     }

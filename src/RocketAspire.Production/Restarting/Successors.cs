@@ -11,6 +11,9 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
     /// <summary>What another follower lacks; null when an election may choose any.</summary>
     public string? WhyNotAll { get; private init; }
 
+    /// <summary>How that follower gets it.</summary>
+    public string? Advice { get; private init; }
+
     /// <summary>The reason for another look; null when each node has answered.</summary>
     public string? WhyUnknown { get; private init; }
 
@@ -26,6 +29,7 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
         return new([.. followers.Where(one => WhyNot(one, leader) is null).Select(static one => one.Node)])
         {
             WhyNotAll = followers.Select(one => WhyNot(one, leader)).OfType<string>().FirstOrDefault(),
+            Advice = Array.Find(followers, one => WhyNot(one, leader) is not null)?.Node.Advice.OfAccounts,
         };
     }
 
@@ -34,7 +38,7 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
     public void DemandAll(string leader)
     {
         if (WhyNotAll is null) return;
-        throw new ToolException(ToolExit.Failed, $"{leader} keeps running, because {WhyNotAll} and could lead next; {AccountCheck.Advice}");
+        throw new ToolException(ToolExit.Failed, $"{leader} keeps running, because {WhyNotAll} and could lead next; {Advice}");
     }
 
     private static string? WhyNot(NodeAccounts follower, NodeAccounts leader)

@@ -160,11 +160,11 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         try
         {
-            return new(node, await deployment.ReachAsync(node, token));
+            return new(node, await deployment.ReachAsync(node, token), deployment.Folder.Path);
         }
         catch (ToolException e) when (e.ExitCode == ToolExit.Unreachable)
         {
-            return new(node, node.Address) { Failure = e };
+            return new(node, node.Address, deployment.Folder.Path) { Failure = e };
         }
     }
 

@@ -8,7 +8,8 @@ namespace RocketAspire.Production.Running;
 
 /// <summary>What a recorded node has answered.</summary>
 /// <param name="Address">Where this machine reaches it.</param>
-internal sealed record RunningNode(RecordedNode Node, string Address)
+/// <param name="Folder">The published folder with its record.</param>
+internal sealed record RunningNode(RecordedNode Node, string Address, string Folder)
 {
     /// <summary>Why it didn't answer; null when it did.</summary>
     public ToolException? Failure { get; init; }
@@ -27,6 +28,8 @@ internal sealed record RunningNode(RecordedNode Node, string Address)
 
     public string Name => Node.Name;
 
+    public RecoveryAdvice Advice => new(Name, Folder);
+
     /// <summary>The address with which a broker registers. A container learns it only when it starts.</summary>
     public string Registered => $"{Settings.GetValueOrDefault(BrokerConf.BrokerIP1.Name)}:{Node.Port}";
 
@@ -34,7 +37,8 @@ internal sealed record RunningNode(RecordedNode Node, string Address)
     public bool IsOutdated => Node.Revision is not null && Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name) != Node.Revision;
 
     /// <summary>A broker as the replication checks see it.</summary>
-    public ReplicaNode Replica => new(Node.Broker!, Address, Registered, Runtime) { IsRepaired = OffsetsRepairState.IsAppliedIn(Settings) };
+    public ReplicaNode Replica =>
+        new(Node.Broker!, Address, Registered, Runtime) { Folder = Folder, IsRepaired = OffsetsRepairState.IsAppliedIn(Settings) };
 
     /// <summary>Whether a majority answers, as an election needs it.</summary>
     public static bool MostAnswer(IEnumerable<RunningNode> nodes) => nodes.Sum(static one => one.Failure is null ? 1 : -1) > 0;

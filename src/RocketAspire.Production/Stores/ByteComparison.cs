@@ -78,6 +78,8 @@ internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<
             using var own = target.Start("cat", file.Path);
             using var other = source.Start("cat", original.Path);
             common = await Task.Run(() => CommonBytes(own, other));
+            await own.DemandUncutAsync();
+            await other.DemandUncutAsync();
         }
 
         if (file.Start + common >= limit) return null;

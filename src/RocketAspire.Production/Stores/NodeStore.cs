@@ -59,8 +59,11 @@ internal sealed class NodeStore
         new(node, deployment.ShellOf(node, isRunning), deployment.Record.Nodes, token);
 
     /// <param name="words">A function of the script or a program, and its arguments.</param>
-    public StoreStep Start(params IEnumerable<string> words) =>
-        new(Name, _shell.Bash, $"{{\n{_variables}{Script}\n{Quote(words)}\nexit\n}}\n", _token);
+    public StoreStep Start(params IEnumerable<string> words)
+    {
+        var marker = Guid.NewGuid().ToString("N");
+        return new(Name, _shell.Bash, $"{{\n{_variables}{Script}\n{Quote(words)}\nend_output {marker}\nexit\n}}\n", marker, _token);
+    }
 
     /// <returns>The lines of the output.</returns>
     /// <exception cref="ToolException">The step has failed.</exception>

@@ -13,17 +13,20 @@ internal sealed class StoreStep : IDisposable
     private readonly string _node;
     private readonly OuterProgram _bash;
     private readonly Process _process;
+    private readonly StepOutput _output;
     private readonly Task<string> _errors;
     private readonly CancellationToken _token;
     private readonly CancellationTokenSource _silence;
     private readonly CancellationTokenRegistration _killing;
 
     /// <param name="script">Bash reads no further than its end, so the rest of the input reaches the step.</param>
-    public StoreStep(string node, OuterProgram bash, string script, CancellationToken token)
+    /// <param name="marker">What the script prints last.</param>
+    public StoreStep(string node, OuterProgram bash, string script, string marker, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         (_node, _bash, _token) = (node, bash, token);
         _process = bash.Start(keepsInput: true);
+        _output = new(_process.StandardOutput.BaseStream, marker);
         _errors = _process.StandardError.ReadToEndAsync(CancellationToken.None);
         _silence = CancellationTokenSource.CreateLinkedTokenSource(token);
         _killing = _silence.Token.Register(Kill);
@@ -34,8 +37,12 @@ internal sealed class StoreStep : IDisposable
     public int Read(Span<byte> buffer)
     {
         _silence.CancelAfter(_bash.Limit);
-        return _process.StandardOutput.BaseStream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        return _output.Read(buffer);
     }
+
+    /// <summary>For a caller that needn't read to the end.</summary>
+    /// <exception cref="ToolException"><see cref="Read"/> has returned less than the step has printed.</exception>
+    public Task DemandUncutAsync() => _output.IsCut ? EndAsync() : Task.CompletedTask;
 
     /// <returns>False when the step has ended; <see cref="EndAsync"/> then tells why.</returns>
     public bool TryWrite(ReadOnlySpan<byte> bytes)
@@ -71,10 +78,11 @@ internal sealed class StoreStep : IDisposable
         CloseInput();
         try
         {
-            var output = await _process.StandardOutput.ReadToEndAsync(_silence.Token);
+            var output = await Task.Run(_output.ReadText, _silence.Token).WaitAsync(_silence.Token);
             await _process.WaitForExitAsync(_silence.Token);
             _silence.Token.ThrowIfCancellationRequested();
-            if (_process.ExitCode == 0) return output;
+            if (_process.ExitCode == 0 && _output.IsWhole) return output;
+            if (_process.ExitCode == 0) throw new ToolException(ToolExit.Failed, $"{_node}: {_bash} has dropped the end of its output");
             var errors = ProgramAnswer.Lines(await _errors.WaitAsync(_silence.Token));
             var reason = errors.TakeLast(3).DefaultIfEmpty($"{_bash} ended with {_process.ExitCode}");
             throw new ToolException(ToolExit.Failed, $"{_node}: {string.Join("; ", reason)}");

@@ -332,6 +332,27 @@ replace_queues() {
   echo "$store/" | give_to_node
 }
 
+# drop_derived PATH...: sets these parts of the store aside, and prints where. Without its checkpoint, a broker that finds the file
+# "abort" reads its whole log at its start, so these two come first.
+drop_derived() {
+  local path aside=$store/replaced-$run
+  lock_store
+  demand_closed
+  touch "$store/abort"
+  echo "$store/abort" | give_to_node
+  for path in checkpoint "$@"; do
+    [ ! -e "$store/$path" ] || echo "$store/$path" | move_into "$aside/$(dirname -- "$path")" >/dev/null
+  done
+  flush -f "$store"
+  echo "$aside"
+}
+
+# end_output MARKER: kubectl can drop the output that is on its way when a command ends, so a step waits until the tool has read it.
+end_output() {
+  printf %s "$1"
+  cat >/dev/null
+}
+
 # finish clean|unclean
 finish() {
   local log

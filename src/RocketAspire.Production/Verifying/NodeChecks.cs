@@ -35,11 +35,11 @@ internal sealed class NodeChecks
 
     private static string AdviceFor(RunningNode node, ToolException failure)
     {
-        if (failure.ExitCode == ToolExit.NotPermitted) return "if other nodes accept the account, " + AccountCheck.Advice;
+        if (failure.ExitCode == ToolExit.NotPermitted) return "if other nodes accept the account, " + node.Advice.OfAccounts;
         if (failure.ExitCode != ToolExit.Unreachable) return "";
         if (FailureText.AdviceOnConnection(failure.Message) is { } advice) return advice;
         if (node.Node.IsNameServer) return "start it, or " + ReadLog;
-        return $"{ReadLog}; start it only if it still has its store, and otherwise run rocketmq recover FOLDER {node.Name}";
+        return $"{ReadLog}; start it only if it still has its store, and otherwise run {node.Advice.Recover}";
     }
 
     private void Fail(string check, string message, string nextStep, params RunningNode[] suspects)

@@ -106,7 +106,7 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
 
         if (different.Count == 0) return null;
         return DoctorFinding.Fail("settings", string.Join("; ", texts),
-            $"restart it with rocketmq restart FOLDER {node.Name}, or publish the running values");
+            $"restart it with {node.Advice.Restart}, or publish the running values");
     }
 
     private IEnumerable<(string Group, string Address)> UnexpectedBrokers()

@@ -24,6 +24,11 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         HelpName = "NODE",
     };
 
+    private readonly Option<bool> _rebuildQueues = new("--rebuild-queues")
+    {
+        Description = "Let the named masters and slaves that run build their queues from the log again, also without a proven fault",
+    };
+
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only make the checks, and show the plan" };
     private readonly Option<bool> _yes = new("--yes") { Description = "Carry out the plan without asking" };
     private readonly RestartOptions _restart = new();
@@ -33,7 +38,7 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         var recover = new RecoverCommand(host, connection);
         var command = new Command("recover", "Rebuilds the nodes of a lost host or disk from the survivors of their groups")
         {
-            recover._folder, recover._names, recover._dryRun, recover._yes, recover._setAside,
+            recover._folder, recover._names, recover._dryRun, recover._yes, recover._setAside, recover._rebuildQueues,
         };
         recover._restart.AddTo(command);
         connection.AddWithoutClusterTo(command);
@@ -46,6 +51,7 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         using var deployment = _restart.Open(line, line.GetValue(_folder)!);
         var settings = _restart.Read(line, deployment);
         var targets = RecoveryTargets.Of(deployment.Record, line.GetValue(_names)!, line.GetValue(_setAside) ?? []);
+        targets = targets with { RebuildsQueues = line.GetValue(_rebuildQueues) };
         var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
         var plan = await PlanAsync(deployment, options, targets, token);
         if (line.GetValue(_dryRun)) return ToolExit.Success;

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Recovery;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
@@ -145,14 +146,14 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_of_1000_topics_costs_two_requests_for_a_replica()
+    public async Task Each_node_is_asked_once_for_the_ranges_of_each_of_1000_topics()
     {
         foreach (var tables in _nodes.Tables.Values)
             for (var i = 1; i < 1000; i++) tables.Topics[$"Topic{i}"] = 1;
         Leader.Queue = First.Queue = Second.Queue = _ => new(0, 5, _nowMs);
 
         Assert.Empty((await ReportAsync()).Faults);
-        Assert.Equal((2000, 1000, 1000), (Leader.QueueRequests, First.QueueRequests, Second.QueueRequests));
+        Assert.Equal((1000, 1000, 1000), (Leader.QueueRequests, First.QueueRequests, Second.QueueRequests));
     }
 
     [Theory]
@@ -213,6 +214,34 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_leader_keeps_its_role_while_a_follower_has_not_read_its_timers()
+    {
+        First.Runtime["timerOffsetBehind"] = "7";
+        First.Queue = _ =>
+        {
+            _time.Skip(Eventually.Limit);
+            return new(0, 7, _nowMs);
+        };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
+
+        Assert.Contains("has yet to read 7 timers", stop.Message, StringComparison.Ordinal);
+        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+    }
+
+    [Fact]
+    public async Task An_account_whose_secret_no_node_tells_fails_its_recovery()
+    {
+        Leader.Users.Add("billing");
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        var target = cluster.Nodes.Single(static one => one.Name == "broker-a-n1");
+
+        var failures = await new AccountCopy(cluster, target, Token).RunAsync(Assert.Fail);
+
+        Assert.StartsWith("broker-a-n0 doesn't tell the secret of billing", Assert.Single(failures));
+    }
+
+    [Fact]
     public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_accounts()
     {
         Leader.Users.Add("billing");
@@ -252,7 +281,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Equal([node], faults.SelectMany(static fault => fault.Suspects).Distinct());
         Assert.Equal(DoctorSeverity.Fail, faults[0].Finding.Severity);
         Assert.Contains(text, faults[0].Finding.Message, StringComparison.Ordinal);
-        Assert.Contains("rocketmq recover", faults[0].Finding.NextStep, StringComparison.Ordinal);
+        Assert.Contains($"rocketmq recover {RecoveryAdvice.Argument(_folder.Path)} {node}", faults[0].Finding.NextStep);
     }
 
     private async Task<ReplicationReport> ReportAsync()

@@ -26,6 +26,7 @@ public sealed class MissingNodeTests
         Assert.All(runs.Select(static run => run.Output + run.Errors), static text =>
         {
             Assert.Contains("rocketmq recover", text, StringComparison.Ordinal);
+            Assert.DoesNotContain("FOLDER", text, StringComparison.Ordinal);
             Assert.DoesNotMatch(@"\bstart (it|the master)(?! only if)", text);
         });
     }

@@ -162,7 +162,7 @@ public sealed class RestartTests : IDisposable
         var settings = new Dictionary<string, string> { ["storePathRootDir"] = "/data/store", ["storePathCommitLog"] = log };
         if (revision is not null) settings["publishedRevision"] = revision;
 
-        var why = RecordChecks.WhyAnotherStore(new(recorded with { Revision = "new" }, "") { Settings = settings });
+        var why = RecordChecks.WhyAnotherStore(new(recorded with { Revision = "new" }, "", "") { Settings = settings });
 
         Assert.Equal(isRefused, why is not null);
     }

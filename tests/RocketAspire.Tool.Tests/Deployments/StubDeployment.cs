@@ -28,7 +28,11 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
         return Task.CompletedTask;
     }
 
-    public override Task StopAsync(RecordedNode node, CancellationToken token) => throw new NotSupportedException();
+    public override Task StopAsync(RecordedNode node, CancellationToken token)
+    {
+        Order.Add(node.Name);
+        return Task.CompletedTask;
+    }
 
     public override Task RestartAsync(RecordedNode node, CancellationToken token)
     {

@@ -77,12 +77,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                 (node.IsNameServer ? RequestCode.GetNamesrvConfig : RequestCode.GetBrokerConfig,
                     request => Answer(request, Settings(node))),
                 (RequestCode.GetBrokerClusterInfo, request => Answer(request, Members())),
-                (RequestCode.GetBrokerRuntimeInfo, request => Answer(request, new KvTable(new Dictionary<string, string>
-                {
-                    ["commitLogMinOffset"] = $"{Stores[node.Name].LogStart}",
-                    ["commitLogMaxOffset"] = $"{LogEndOf(node.Name)}",
-                    ["brokerVersionDesc"] = Release,
-                }).Encode())),
+                (RequestCode.GetBrokerRuntimeInfo, request => Answer(request, RuntimeOf(node.Name))),
             ];
             Addresses[node.Name] = await _servers.ServeAsync(Requests(node).UnionBy(usual, static entry => entry.Code));
         }
@@ -94,6 +89,15 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
 
     private static RemotingCommand DLedgerAnswer(RemotingCommand request, int code) =>
         request.CreateResponse(200, body: Encoding.UTF8.GetBytes($"{{\"code\":{code},\"term\":{Term}}}"));
+
+    private byte[] RuntimeOf(string node)
+    {
+        var figures = new Dictionary<string, string>(Stores[node].Runtime);
+        figures.TryAdd("commitLogMinOffset", $"{Stores[node].LogStart}");
+        figures.TryAdd("commitLogMaxOffset", $"{LogEndOf(node)}");
+        figures.TryAdd("brokerVersionDesc", Release);
+        return new KvTable(figures).Encode();
+    }
 
     private int LogEndOf(string node)
     {

@@ -18,6 +18,9 @@ internal sealed class LocalStores : IDisposable
     /// <summary>Whether the nodes form a DLedger group, with their names as ids.</summary>
     public bool UsesDLedger { get; set; }
 
+    /// <summary>Runs the steps of the stores that are opened from now on.</summary>
+    public string[] Shell { get; set; } = ["bash", "-s"];
+
     public void Dispose() => _folder.Dispose();
 
     /// <summary>Each call stands for another run of the command.</summary>
@@ -34,7 +37,7 @@ internal sealed class LocalStores : IDisposable
             ["dLegerSelfId"] = name,
         };
         var node = new RecordedNode(name, "host", IsNameServer: false, PropertiesFile.From(settings));
-        return new(node, new(new(["bash", "-s"], Eventually.Limit), "host"), others, TestContext.Current.CancellationToken);
+        return new(node, new(new([.. Shell], Eventually.Limit), "host"), others, TestContext.Current.CancellationToken);
     }
 
     public void Write(string path, string text)

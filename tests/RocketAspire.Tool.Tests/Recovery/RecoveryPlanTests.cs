@@ -1,42 +1,24 @@
-using RocketAspire.Production.Publishing.Records;
-using RocketAspire.Production.Recovery;
 using RocketAspire.Production.Restarting;
-using RocketAspire.Production.Running;
-using RocketAspire.TestSupport;
-using RocketAspire.Tool.Tests.Deployments;
+using static RocketAspire.Tool.Tests.Recovery.StubHosts;
 
 namespace RocketAspire.Tool.Tests.Recovery;
 
 /// <summary>What <c>recover</c> and <c>restart</c> decide from the stores, while the master <c>broker-a</c> doesn't answer.</summary>
 public sealed class RecoveryPlanTests : IAsyncLifetime
 {
-    private const string Master = "broker-a";
-    private const string Slave = "broker-a-s";
     private const string PartialSlave = "broker-a-s2";
 
-    /// <summary>Where the log of each stub ends.</summary>
-    private const int LogEnd = 100;
-
-    private readonly TemporaryFolder _folder = new();
-    private StubNodes _nodes = null!;
-    private StubDeployment _deployment = null!;
+    private StubHosts _hosts = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--proxy", "false", "--accounts", "false",
-            "--output-path", _folder["out"]);
-        await StartNodesAsync();
-        WriteStore(Slave, 'a', LogEnd);
+        _hosts = await StartAsync();
+        _hosts.Silence(Master);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _deployment.Dispose();
-        await _nodes.DisposeAsync();
-        _folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _hosts.DisposeAsync();
 
     [Theory]
     [InlineData(0, "rebuild broker-a from broker-a-s")]
@@ -44,9 +26,9 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [InlineData(LogEnd, "start broker-a, which has its store")]
     public async Task A_master_is_rebuilt_unless_it_has_the_whole_log(int bytes, string expected)
     {
-        if (bytes > 0) WriteStore(Master, 'a', bytes);
+        if (bytes > 0) _hosts.WriteStore(Master, 'a', bytes);
 
-        var plan = await PlanAsync([Master]);
+        var plan = await _hosts.PlanAsync([Master]);
 
         Assert.StartsWith(expected, Assert.Single(plan.Lines));
     }
@@ -56,10 +38,10 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [InlineData('b', 1)]
     public async Task A_store_with_messages_of_its_own_is_replaced_only_on_request(char content, int bytes)
     {
-        WriteStore(Master, content, bytes);
+        _hosts.WriteStore(Master, content, bytes);
 
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master]));
-        var plan = await PlanAsync([Master], setAside: Master);
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => _hosts.PlanAsync([Master]));
+        var plan = await _hosts.PlanAsync([Master], setAside: Master);
 
         Assert.Contains("add --set-aside broker-a", refusal.Message);
         Assert.True(Assert.Single(plan.Rebuilds).MayDiffer);
@@ -70,9 +52,9 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [InlineData("broker-a has no survivor to copy from", Master, Slave)]
     public async Task A_group_without_a_running_survivor_is_refused(string reason, params string[] names)
     {
-        _nodes.Addresses[Slave] = StubCluster.UnusedAddress();
+        _hosts.Silence(Slave);
 
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync(names));
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => _hosts.PlanAsync(names));
 
         Assert.StartsWith(reason, refusal.Message);
     }
@@ -80,7 +62,7 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [Fact]
     public async Task A_plan_for_the_survivor_names_the_node_that_stays_down()
     {
-        var plan = await PlanAsync([Slave]);
+        var plan = await _hosts.PlanAsync([Slave]);
 
         Assert.Equal(["broker-a-s runs, and keeps its store", "leave broker-a down, which you haven't named"], plan.Lines);
     }
@@ -90,7 +72,7 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     {
         await AddPartialSlaveAsync();
 
-        var plan = await PlanAsync([Master, PartialSlave]);
+        var plan = await _hosts.PlanAsync([Master, PartialSlave]);
 
         Assert.Equal([(Master, Slave), (PartialSlave, Slave)], plan.Rebuilds.Select(static one => (one.Target.Name, one.Source.Name)));
     }
@@ -99,11 +81,11 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     public async Task A_slave_without_the_start_of_the_log_keeps_its_store_if_only_it_has_the_end()
     {
         await AddPartialSlaveAsync();
-        _nodes.Lagging[Slave] = true;
-        WriteStore(Slave, 'a', 1);
+        _hosts.Nodes.Lagging[Slave] = true;
+        _hosts.WriteStore(Slave, 'a', 1);
 
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master, PartialSlave]));
-        var plan = await PlanAsync([Master, Slave, PartialSlave], setAside: Slave);
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => _hosts.PlanAsync([Master, PartialSlave]));
+        var plan = await _hosts.PlanAsync([Master, Slave, PartialSlave], setAside: Slave);
 
         Assert.Contains("--set-aside broker-a-s2", refusal.Message);
         Assert.Equal([PartialSlave, PartialSlave], plan.Rebuilds.Select(static one => one.Source.Name));
@@ -112,9 +94,9 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [Fact]
     public async Task A_survivor_whose_files_are_not_at_the_recorded_place_is_refused()
     {
-        Directory.Delete(StoreOf(Slave), recursive: true);
+        Directory.Delete(_hosts.StoreOf(Slave), recursive: true);
 
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master]));
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => _hosts.PlanAsync([Master]));
 
         Assert.Contains("check --prefix", refusal.Message);
     }
@@ -122,60 +104,30 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     [Fact]
     public async Task A_restart_starts_the_master_only_with_a_store()
     {
-        await using var cluster = await LookAsync();
+        await using var cluster = await _hosts.LookAsync();
+        Task CheckAsync() => EmptyMasters.DemandNoneAsync(_hosts.Deployment, cluster, Assert.Fail, Token);
 
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => EmptyMasters.DemandNoneAsync(_deployment, cluster, Assert.Fail, Token));
-        Assert.EndsWith($"run rocketmq recover {_folder["out"]} broker-a", refusal.Message);
+        var refusal = await Assert.ThrowsAsync<ToolException>(CheckAsync);
+        Assert.EndsWith($"run rocketmq recover {_hosts.Published} broker-a", refusal.Message);
 
-        WriteStore(Master, 'a', LogEnd);
-        await EmptyMasters.DemandNoneAsync(_deployment, cluster, Assert.Fail, Token);
-    }
-
-    private async Task StartNodesAsync()
-    {
-        var folder = FormerFolder.Open(_folder["out"]);
-        _nodes = new(folder.Record!);
-        await _nodes.StartAsync();
-        _nodes.Addresses[Master] = StubCluster.UnusedAddress();
-        _deployment = new(folder, _nodes) { Restarted = static _ => { }, Stores = _folder.Path };
+        _hosts.WriteStore(Master, 'a', LogEnd);
+        await CheckAsync();
     }
 
     private async Task AddPartialSlaveAsync()
     {
-        var record = _deployment.Record;
-        var slave = record.Find(Slave)!;
-        var second = slave with { Name = PartialSlave, Host = "10.0.0.3", Settings = slave.Settings.With("brokerId", "2") };
-        var text = RecordFile.Write(record with { Nodes = [.. record.Nodes, second] });
-        await File.WriteAllTextAsync(Path.Combine(_folder["out"], RecordFile.Name), text, Token);
-        _deployment.Dispose();
-        await _nodes.DisposeAsync();
-        await StartNodesAsync();
+        await _hosts.DisposeAsync();
+        _hosts = await StartAsync(static record =>
+        {
+            var slave = record.Find(Slave)!;
+            var second = slave with { Name = PartialSlave, Host = "10.0.0.3", Settings = slave.Settings.With("brokerId", "2") };
+            return record with { Nodes = [.. record.Nodes, second] };
+        });
+        _hosts.Silence(Master);
 
         var nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var store in _nodes.Stores.Values) store.StoredAtMs = nowMs;
-        _nodes.Stores[PartialSlave].LogStart = 20;
-        WriteStore(PartialSlave, 'a', LogEnd);
-    }
-
-    private string StoreOf(string node) => _folder[node] + _deployment.Record.Find(node)!.Broker!.StoreDirectory;
-
-    private void WriteStore(string node, char content, int bytes)
-    {
-        Directory.CreateDirectory(StoreOf(node) + "/config");
-        Directory.CreateDirectory(StoreOf(node) + "/commitlog");
-        File.WriteAllText($"{StoreOf(node)}/commitlog/{0:D20}", new string(content, bytes).PadRight(2 * LogEnd, '\0'));
-    }
-
-    private Task<RunningCluster> LookAsync()
-    {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "published nodes run on Linux");
-        return RunningCluster.LookAsync(_deployment, new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit }, Token);
-    }
-
-    private async Task<RecoveryPlan> PlanAsync(string[] names, params string[] setAside)
-    {
-        await using var cluster = await LookAsync();
-        var targets = RecoveryTargets.Of(_deployment.Record, names, setAside);
-        return await new RecoveryPlanner(_deployment, cluster, static _ => { }, Token).PlanAsync(targets);
+        foreach (var store in _hosts.Nodes.Stores.Values) store.StoredAtMs = nowMs;
+        _hosts.Nodes.Stores[PartialSlave].LogStart = 20;
+        _hosts.WriteStore(PartialSlave, 'a', LogEnd);
     }
 }

@@ -109,6 +109,33 @@ public sealed class StoreCopyTests : IDisposable
         Assert.True((await target.InspectAsync()).IsPartialCopy);
     }
 
+    [Theory]
+    [InlineData("send_derived")]
+    [InlineData("send_tables")]
+    public async Task An_archive_that_is_cut_between_two_files_fails_although_its_sender_ends_with_0(string step)
+    {
+        // The header of the first folder takes one block of tar.
+        _stores.Shell = ["bash", "-c", "exec 3> >(head -c 512; exec >&-; cat >/dev/null); exec bash -s >&3"];
+        using var sender = _stores.Open("survivor").Start(step);
+        _stores.Shell = ["bash", "-s"];
+        using var receiver = _stores.Open("master").Start("unpack", _stores["master"]);
+
+        var failure = await Assert.ThrowsAsync<ToolException>(() => sender.PipeToAsync(receiver, static _ => { }));
+
+        Assert.EndsWith("has dropped the end of its output", failure.Message);
+    }
+
+    [Fact]
+    public void A_sender_runs_until_its_output_was_read_and_its_input_is_closed()
+    {
+        using var step = _stores.Open("survivor").Start("printf", "whole");
+        var buffer = new byte[64];
+
+        Assert.Equal("whole"u8, buffer.AsSpan(0, step.Read(buffer)));
+        // More than a pipe holds, so the step must still be reading.
+        Assert.True(step.TryWrite(new byte[1 << 20]));
+    }
+
     [Fact]
     public async Task A_store_that_a_process_has_open_stays_as_it_is()
     {

@@ -11,7 +11,9 @@ namespace RocketAspire.Clusters.Doctor.Checks;
 internal static class RegistrationCheck
 {
     private const string Name = "name servers";
-    private const string MissingSlave = "start the slave that is missing; if it has lost its store, " + RecoveryAdvice.Rebuild;
+
+    private static readonly string MissingSlave =
+        "start the slave that is missing; if it has lost its store, " + new RecoveryAdvice("the slave's name").Rebuild;
 
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
         Bad(facts)
@@ -92,7 +94,8 @@ internal static class RegistrationCheck
                     yield return DoctorFinding.Fail(
                         Name,
                         $"no name server knows {id} of {first.BrokerName}, which dLegerPeers names at {host}:{port}",
-                        RecoveryAdvice.Start + "; when it runs it is paused, cut off or still starting: look at what it logs"
+                        new RecoveryAdvice($"the name of {id}").Start
+                            + "; when it runs it is paused, cut off or still starting: look at what it logs"
                     );
                 }
             }

@@ -9,9 +9,6 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// <remarks>It compares only names, and not secrets, permissions, or the accounts of releases that list none.</remarks>
 internal sealed class AccountCheck(RocketMQConnection connection, CancellationToken token)
 {
-    public const string Advice = "add declared accounts with rocketmq apply and others with rocketmq account create, or "
-        + RecoveryAdvice.Rebuild;
-
     /// <summary>A command that creates or deletes an account reaches the nodes at different moments.</summary>
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
 
@@ -35,16 +32,16 @@ internal sealed class AccountCheck(RocketMQConnection connection, CancellationTo
 
     private static ReplicationFault? Judge(NodeAccounts node, NodeAccounts[] first, NodeAccounts[] second, string group)
     {
-        var name = node.Node.Name;
+        var (name, advice) = (node.Node.Name, node.Node.Advice.OfAccounts);
         if (node.RefusesAccount && second.Any(static other => other.Failure is null))
-            return ReplicationFault.Broken($"{name} refuses this command's account, which other nodes of {group} accept", Advice, name);
+            return ReplicationFault.Broken($"{name} refuses this command's account, which other nodes of {group} accept", advice, name);
         if (node.Failure is { } failure) return ReplicationFault.Unknown($"whether {name} has the accounts of {group}", failure.Message);
 
         var lacking = node.Lacks(second);
         var hasTwoLooks = first.All(static one => one.Failure is null);
         if (hasTwoLooks) lacking = [.. lacking.Intersect(first.Single(one => one.Node.Name == name).Lacks(first))];
         if (lacking.Count == 0) return null;
-        var advice = node.Node.Node.HasUsers ? Advice : "copy the plain_acl.yml of such a node to it, or use rocketmq account create";
+        if (!node.Node.Node.HasUsers) advice = "copy the plain_acl.yml of such a node to it, or use rocketmq account create";
         return ReplicationFault.Broken($"{Describe(name, lacking)} that other nodes of {group} have", advice, name);
     }
 }

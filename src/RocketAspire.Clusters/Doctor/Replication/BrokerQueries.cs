@@ -15,6 +15,9 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     /// <summary>A broker's tables can have megabytes.</summary>
     private static readonly TimeSpan LeastTimeout = TimeSpan.FromSeconds(15);
 
+    /// <summary>With entries of this size, Apache fills the file of a queue up to its first message.</summary>
+    private const int BlankSize = int.MaxValue;
+
     private TimeSpan Timeout => connection.Options.RequestTimeout > LeastTimeout ? connection.Options.RequestTimeout : LeastTimeout;
 
     public Task<IReadOnlyDictionary<string, string>> RuntimeAsync(string address) => BrokerRuntime.ReadAsync(connection, address, token);
@@ -61,6 +64,23 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     {
         var queues = await ReaderOf(address).ListQueuesAsync(topic).ConfigureAwait(false);
         return queues.ToDictionary(static queue => queue.Id);
+    }
+
+    /// <summary>Where the first message of a range is in the broker's log; null when the queue has none at that offset.</summary>
+    public async Task<long?> FirstPositionAsync(string address, QueueRange range) =>
+        await FirstEntryAsync(address, range).ConfigureAwait(false) is { Size: not BlankSize } entry ? entry.Position : null;
+
+    /// <summary>Whether a queue has messages, and none at offset 0.</summary>
+    /// <remarks>After a restart, Apache counts blank entries as messages while its log has its first file.</remarks>
+    public async Task<bool> BeginsLateAsync(string address, QueueRange queue) =>
+        queue.First > 0 ? queue.Count > 0 : await FirstEntryAsync(address, queue).ConfigureAwait(false) is { Size: BlankSize };
+
+    private async Task<(long Position, int Size)?> FirstEntryAsync(string address, QueueRange range)
+    {
+        if (range.Count == 0) return null;
+        var found = await new RocketMQAdmin(connection).Messages
+            .GetQueueEntriesAsync(address, range.Topic, range.Id, range.First, 1, null, token).ConfigureAwait(false);
+        return found.Entries is [var entry, ..] ? (entry.PhysicOffset, entry.PhysicSize) : null;
     }
 
     private BrokerReader ReaderOf(string address)

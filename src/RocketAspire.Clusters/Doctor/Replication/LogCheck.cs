@@ -93,7 +93,7 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         // A restart of either node would not help, so neither is a suspect.
         return end <= latest ? null : ReplicationFault.Broken(
             $"{leader.Name} has lost messages: the log of its slave {copy.Name} is {end - latest} bytes longer",
-            "stop the master at once, and " + RecoveryAdvice.Rebuild);
+            "stop the master at once, and " + leader.Advice.Rebuild);
     }
 
     /// <returns>Empty when the node doesn't tell.</returns>

@@ -15,9 +15,6 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// </remarks>
 internal sealed class LogStartCheck(RocketMQConnection connection, CancellationToken token)
 {
-    /// <summary>Apache's DLedger writes a header of this size before each message.</summary>
-    private const int EntryHeaderBytes = 48;
-
     /// <summary>A node that deletes files to make room stays just below its limit.</summary>
     private const int DiskMarginPercent = 5;
 
@@ -35,10 +32,7 @@ internal sealed class LogStartCheck(RocketMQConnection connection, CancellationT
             var copied = await FirstOfFileAsync(copy, common).ConfigureAwait(false);
             var original = await FirstOfFileAsync(leader, common).ConfigureAwait(false);
             if (copied is not null && original is not null && IdentityOf(copied) != IdentityOf(original))
-            {
-                var message = $"the logs of {copy.Name} and {leader.Name} differ: they have different messages at byte {common}";
-                return ReplicationFault.Broken(message, RecoveryAdvice.OfDifferentLogs, copy.Name);
-            }
+                return ReplicationFault.DifferentLogs(copy, leader, $"they have different messages at byte {common}");
 
             // A slave may keep more than its master, but each node of an elected group is a replica of the others.
             var leaderLacksStart = ofLeader > ofCopy && leader.Node.HasElectedMaster;
@@ -67,14 +61,13 @@ internal sealed class LogStartCheck(RocketMQConnection connection, CancellationT
         var message = $"{shorter.Name} lacks the start of the log: {longer.Name} has {shorter.LogStart - longer.LogStart} bytes of "
             + $"messages from before {storedAt:u}";
         var before = DeletesForRoom(shorter) ? "make room on its disk, or it deletes files early; then " : "";
-        return ReplicationFault.Broken(message, before + RecoveryAdvice.Rebuild, shorter.Name);
+        return ReplicationFault.Broken(message, before + shorter.Advice.Rebuild, shorter.Name);
     }
 
     /// <returns>Null when the node has no message there.</returns>
     private async Task<MessageRecord?> FirstOfFileAsync(ReplicaNode node, long start)
     {
-        var hasEntryHeaders = node.Node.IsDLedger && !node.Runtime.DeclaresCapabilities;
-        var offset = hasEntryHeaders ? start + EntryHeaderBytes : start;
+        var offset = node.FirstRecordOfFile(start);
         return offset < node.LogEnd ? await _admin.Messages.GetAtAsync(node.Address, offset, token).ConfigureAwait(false) : null;
     }
 }

@@ -1,12 +1,27 @@
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>The next steps for a node that lacks data. The doctor knows neither the folder nor the recorded name of a node.</summary>
-internal static class RecoveryAdvice
+/// <summary>The next steps for a node that lacks data, with commands that can be pasted.</summary>
+/// <param name="Folder">The published folder; null for the doctor, which knows none.</param>
+internal sealed record RecoveryAdvice(string Node, string? Folder = null)
 {
-    public const string Rebuild = "rebuild it with rocketmq recover FOLDER NODE";
+    public string Recover => Command("recover");
 
-    public const string Start = "start it only if it still has its store; otherwise " + Rebuild;
+    public string RebuildQueues => Command("recover --rebuild-queues");
 
-    public const string OfDifferentLogs = "each node may have messages that the other lacks, so keep both stores; "
-        + "rocketmq recover FOLDER NODE says how to save them, and then rebuilds the node";
+    public string Restart => Command("restart");
+
+    public string Rebuild => "rebuild it with " + Recover;
+
+    public string Start => "start it only if it still has its store; otherwise " + Rebuild;
+
+    public string OfDifferentLogs =>
+        $"each node may have messages that the other lacks, so keep both stores; {Recover} says how to save them, and then rebuilds it";
+
+    public string OfAccounts => "add declared accounts with rocketmq apply and others with rocketmq account create, or " + Rebuild;
+
+    /// <summary>A folder as one word of a command line.</summary>
+    public static string Argument(string folder) => folder.Contains(' ', StringComparison.Ordinal) ? $"\"{folder}\"" : folder;
+
+    private string Command(string verb) =>
+        Folder is null ? $"rocketmq {verb} (it needs the published folder, and {Node})" : $"rocketmq {verb} {Argument(Folder)} {Node}";
 }

@@ -14,7 +14,15 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     /// <summary>The time of a mapped file can be older than its last write.</summary>
     private static readonly TimeSpan ExpiryMargin = TimeSpan.FromMinutes(10);
 
+    /// <summary>Apache's DLedger writes a header of this size before each message.</summary>
+    private const int EntryHeaderBytes = 48;
+
     public string Name => Node.Name;
+
+    /// <inheritdoc cref="RecoveryAdvice.Folder"/>
+    public string? Folder { get; init; }
+
+    public RecoveryAdvice Advice => new(Name, Folder);
 
     /// <summary>Where its log ends, in bytes; null when it didn't tell.</summary>
     public long? LogEnd => Runtime.LogEnd;
@@ -28,6 +36,9 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     public bool IsRepaired { get; init; }
 
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);
+
+    /// <summary>Where the first message of a file of its log begins.</summary>
+    public long FirstRecordOfFile(long start) => Node.IsDLedger && !Runtime.DeclaresCapabilities ? start + EntryHeaderBytes : start;
 
     /// <summary>Whether a message of that store time may have left this node's retention, by age or by size.</summary>
     /// <param name="time">Stands in when the node didn't tell its own time.</param>

@@ -11,7 +11,6 @@ namespace RocketAspire.Production.Recovery.Masters;
 /// <summary>
 /// Fits the copied tables of a new master to its log, before it starts. A slave gets both on separate connections, so either can be ahead.
 /// </summary>
-/// <remarks>Offsets in RocksDB can't be lowered in a copy, so a recovery refuses a slave that has such offsets beyond its queues.</remarks>
 /// <param name="say">Receives what has changed.</param>
 internal sealed class TableRepair(NodeStore target, SurvivingLog log, Action<string> say)
 {
