@@ -96,6 +96,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         {
             var unknownTables = await AwaitTablesAsync(cluster, group!, token);
             if (unknownTables is not null) return unknownTables;
+            if (group!.Leader.Node.HasElectedMaster) await new TimerCatchUp(cluster.Connection, wait, token).AwaitAsync(group.Copies);
         }
 
         var successors = leads ? await Successors.OfAsync(group!, cluster.Connection, token) : new([]);

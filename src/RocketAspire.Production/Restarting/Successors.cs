@@ -52,7 +52,7 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
         return new([.. followers.Where(one => WhyNot(one, leader) is null).Select(static one => one.Node)])
         {
             WhyNotAll = followers.Select(one => WhyNot(one, leader)).OfType<string>().FirstOrDefault(),
-            Advice = AccountCheck.Advice,
+            Advice = Array.Find(followers, one => WhyNot(one, leader) is not null)?.Node.Advice.OfAccounts,
         };
     }
 

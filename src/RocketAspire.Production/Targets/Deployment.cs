@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Failures;
@@ -38,7 +39,7 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     }
 
     /// <summary>A command of the tool for this folder, which the user can paste.</summary>
-    public string Command(string verb) => $"rocketmq {verb} {(folder.Path.Contains(' ') ? $"\"{folder.Path}\"" : folder.Path)}";
+    public string Command(string verb) => $"rocketmq {verb} {RecoveryAdvice.Argument(folder.Path)}";
 
     /// <summary>The address at which this machine reaches the node.</summary>
     /// <exception cref="ToolException">There is none now.</exception>
