@@ -1,4 +1,5 @@
 using System.Net;
+using RocketAspire.Operations.Health;
 using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console.Cluster;
@@ -162,7 +163,7 @@ public static class StatusCheck
                 )
             );
         }
-        else if (node.DiskUsed > 0.85)
+        else if (DiskRule.Of(node.Runtime, setting: static _ => null).State != DiskState.Sound)
         {
             findings.Add(
                 new(

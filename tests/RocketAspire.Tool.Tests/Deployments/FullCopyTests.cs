@@ -2,10 +2,12 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Production.Recovery;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
+using RocketAspire.Tool.Commands;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -145,14 +147,14 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_of_1000_topics_costs_two_requests_for_a_replica()
+    public async Task Each_node_is_asked_once_for_the_ranges_of_each_of_1000_topics()
     {
         foreach (var tables in _nodes.Tables.Values)
             for (var i = 1; i < 1000; i++) tables.Topics[$"Topic{i}"] = 1;
         Leader.Queue = First.Queue = Second.Queue = _ => new(0, 5, _nowMs);
 
         Assert.Empty((await ReportAsync()).Faults);
-        Assert.Equal((2000, 1000, 1000), (Leader.QueueRequests, First.QueueRequests, Second.QueueRequests));
+        Assert.Equal((1000, 1000, 1000), (Leader.QueueRequests, First.QueueRequests, Second.QueueRequests));
     }
 
     [Theory]
@@ -189,14 +191,29 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_only_warns_of_a_missing_start()
+    public async Task A_leader_without_a_whole_follower_keeps_running_and_the_restart_fails_after_the_other_nodes()
     {
         First.LogStart = Second.LogStart = 20;
 
-        var said = await RestartLeaderAsync();
+        var failure = await Assert.ThrowsAsync<ToolException>(() => RestartAsync("broker-a-n0", "broker-a-n1"));
 
-        Assert.Single(said, static line => line.StartsWith("warning: broker-a-n1 lacks the start", StringComparison.Ordinal));
-        Assert.Equal(["broker-a-n0"], _deployment.Order);
+        Assert.Equal(ToolExit.Failed, failure.ExitCode);
+        Assert.Contains("broker-a-n0 keeps running, because broker-a-n1 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("broker-a-n2 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["broker-a-n1"], _deployment.Order);
+        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+    }
+
+    [Fact]
+    public async Task A_restart_that_stops_no_node_still_fails_for_a_partial_copy()
+    {
+        Assert.EndsWith("in sync", await RestartAsync(), StringComparison.Ordinal);
+        First.LogStart = 20;
+
+        var failure = await Assert.ThrowsAsync<ToolException>(() => RestartAsync());
+
+        Assert.StartsWith("0 started, 0 restarted, but broker-a-n1 lacks the start", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("rocketmq recover", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -207,9 +224,38 @@ public sealed class FullCopyTests : IAsyncLifetime
     {
         foreach (var node in partial) _nodes.Stores[node].LogStart = 20;
 
-        await RestartLeaderAsync();
+        await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
+        Assert.Equal(["broker-a-n0"], _deployment.Order);
         Assert.Equal(complete, _nodes.Leaders["broker-a"]);
+    }
+
+    [Fact]
+    public async Task A_leader_keeps_its_role_while_a_follower_has_not_read_its_timers()
+    {
+        First.Runtime["timerOffsetBehind"] = "7";
+        First.Queue = _ =>
+        {
+            _time.Skip(Eventually.Limit);
+            return new(0, 7, _nowMs);
+        };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
+
+        Assert.Contains("has yet to read 7 timers", stop.Message, StringComparison.Ordinal);
+        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+    }
+
+    [Fact]
+    public async Task An_account_whose_secret_no_node_tells_fails_its_recovery()
+    {
+        Leader.Users.Add("billing");
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        var target = cluster.Nodes.Single(static one => one.Name == "broker-a-n1");
+
+        var failures = await new AccountCopy(cluster, target, Token).RunAsync(Assert.Fail);
+
+        Assert.StartsWith("broker-a-n0 doesn't tell the secret of billing", Assert.Single(failures));
     }
 
     [Fact]
@@ -238,11 +284,13 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Empty(_deployment.Order);
     }
 
-    private async Task<List<string>> RestartLeaderAsync()
+    private Task<string> RestartLeaderAsync() => RestartAsync("broker-a-n0");
+
+    private Task<string> RestartAsync(params string[] named)
     {
-        List<string> said = [];
-        await new RollingRestart(_deployment, Options, new(Eventually.Limit), said.Add) { Named = { "broker-a-n0" } }.RunAsync(Token);
-        return said;
+        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), static _ => { });
+        restart.Named.AddRange(named);
+        return DeploymentCommands.RestartAsync(restart, Token);
     }
 
     private async Task AssertNeedsRebuildAsync(string node, string text)
@@ -252,7 +300,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Equal([node], faults.SelectMany(static fault => fault.Suspects).Distinct());
         Assert.Equal(DoctorSeverity.Fail, faults[0].Finding.Severity);
         Assert.Contains(text, faults[0].Finding.Message, StringComparison.Ordinal);
-        Assert.Contains("rocketmq recover", faults[0].Finding.NextStep, StringComparison.Ordinal);
+        Assert.Contains($"rocketmq recover {RecoveryAdvice.Argument(_folder.Path)} {node}", faults[0].Finding.NextStep);
     }
 
     private async Task<ReplicationReport> ReportAsync()

@@ -4,6 +4,7 @@ using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -16,6 +17,7 @@ public sealed class HandoverTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly SkippingTime _time = new();
     private readonly List<string> _said = [];
+    private List<string> _unrepaired = [];
     private StubNodes _nodes = null!;
     private StubControllers _controllers = null!;
     private StubDeployment _deployment = null!;
@@ -112,7 +114,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData(null, 0, AllSteps, "")]
     [InlineData("set 1002", 1, "", "could lose acknowledged messages")]
     [InlineData("elect", 1, "set 1002, set 2", "refused")]
-    [InlineData("set 2", 0, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
+    [InlineData("set 2", 1, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
     public async Task Controller_elect_removes_or_reports_its_fence_after_each_step(string? refused, int code, string steps, string text)
     {
         _controllers.AddressOf = node => _nodes.Addresses[node.Name];
@@ -148,8 +150,70 @@ public sealed class HandoverTests : IAsyncLifetime
         await RestartAsync([_master], Token);
 
         Assert.Equal($"set -9000, {AllSteps}{lastStep}", Steps);
-        var said = Assert.Single(_said, static line => line.Contains("reviveScanTime=9000", StringComparison.Ordinal));
-        Assert.Equal(!joins, said.StartsWith("warning", StringComparison.Ordinal));
+        Assert.Equal(joins ? 0 : 1, _unrepaired.Count);
+        Assert.All(_unrepaired, static line => Assert.EndsWith("reviveScanTime=9000", line, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restart_restarts_a_replica_once_that_stays_out_of_sync_after_its_handover(bool helps)
+    {
+        const string Third = "broker-a-n2";
+        var limit = TimeSpan.FromSeconds(30);
+        _nodes.Release = "V5_3_3";
+        var connections = _controllers.Connections;
+        connections.AddRange([ConnectionOf(_master), ConnectionOf(Third)]);
+        _deployment.Restarted = node =>
+        {
+            if (node == _master) connections.RemoveAt(1);
+            else if (helps) connections.Add(ConnectionOf(Third));
+        };
+        _controllers.OutOfSync = () =>
+        {
+            if (connections.Count == 2) return [];
+            _time.Skip(limit / 2);
+            return [Third];
+        };
+
+        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Token, limit));
+
+        Assert.True(helps == failure is null, failure?.Message);
+        Assert.Equal([_master, Third], _deployment.Order);
+    }
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(int.MaxValue, 1)]
+    public async Task An_election_waits_for_the_third_replica_and_names_one_that_stays_out_of_sync(int looksBehind, int problems)
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        var before = (await new RunningControllers(_deployment, cluster, Token).ReplicasAsync("broker-a"))!;
+        var looks = 0;
+        _controllers.OutOfSync = () =>
+        {
+            _time.Skip(TimeSpan.FromSeconds(10));
+            return ++looks <= looksBehind ? ["broker-a-n2"] : [];
+        };
+
+        var election = new MasterElection(cluster.Context(Token), _nodes.Addresses["namesrv-1"], "shop", before, before.InSync[1]);
+        var unfinished = await election.RunAsync();
+
+        Assert.Equal(problems, unfinished.Count);
+        Assert.All(unfinished, static line => Assert.StartsWith("replica 3 at", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_restart_stops_a_master_that_it_can_t_fence_instead_of_electing_beside_it()
+    {
+        var unused = StubCluster.UnusedAddress();
+        _controllers.AddressOf = node => node.Name == _master ? unused : $"{_nodes.HostOf(node)}:{node.Port}";
+
+        await RestartAsync([_master], Token);
+
+        Assert.Equal("", Steps);
+        Assert.Equal([_master], _deployment.Order);
     }
 
     [Fact]
@@ -168,8 +232,7 @@ public sealed class HandoverTests : IAsyncLifetime
     public async Task A_replica_that_copies_from_the_former_master_is_the_only_suspect_so_that_it_may_restart()
     {
         _nodes.Release = "V5_3_3";
-        var connected = _nodes.HostOf(_deployment.Record.Find("broker-a-n1")!);
-        _controllers.Connections.Add(new(connected + ":40000", 100, 0, true, 0, 100));
+        _controllers.Connections.Add(ConnectionOf("broker-a-n1"));
         await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
 
         var faults = await new LogCheck(cluster.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
@@ -177,16 +240,20 @@ public sealed class HandoverTests : IAsyncLifetime
         Assert.Equal(["broker-a-n2"], Assert.Single(faults).Suspects);
     }
 
+    private HaConnectionInfo ConnectionOf(string node) =>
+        new(_nodes.HostOf(_deployment.Record.Find(node)!) + ":40000", 100, 0, true, 0, 100);
+
     private Task<ToolRun> ElectAsync()
     {
         var server = _nodes.Addresses["namesrv-1"];
         return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server);
     }
 
-    private Task<int> RestartAsync(string[] named, CancellationToken token)
+    private Task<int> RestartAsync(string[] named, CancellationToken token, TimeSpan? limit = null)
     {
-        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), _said.Add);
+        var restart = new RollingRestart(_deployment, Options, new(limit ?? Eventually.Limit), _said.Add);
         restart.Named.AddRange(named);
+        _unrepaired = restart.Unrepaired;
         return restart.RunAsync(token);
     }
 }
