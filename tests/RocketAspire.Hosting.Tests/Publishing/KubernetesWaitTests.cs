@@ -112,7 +112,7 @@ public sealed class KubernetesWaitTests : IDisposable
                 return _kubernetes.Answer(string.Join(' ', words));
             },
         };
-        var scope = new KubernetesScope(kubectl, _kubernetes);
+        var scope = new KubernetesDriver(kubectl, _kubernetes);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new KubernetesSetup(scope, "rocketmq", Note)
             .RunAsync("{kind: Job, metadata: {name: setup-deployment}}", new(scope, null!, [], Note)));
         Assert.Single(_kubernetes.Created);

@@ -61,7 +61,7 @@ internal static class HostReplacement
 
     private static string? WhyNotInPlan(PublishRequest request, string old, string host)
     {
-        if (old == host) return $"a host that keeps its address needs only install.sh and rocketmq recover FOLDER {host}";
+        if (old == host) return $"a host that keeps its address needs only install.sh, and then rocketmq recover with {host}";
         if (request.ReplacedHosts.Values.Count(one => one == host) > 1) return "each replaced host needs an address of its own";
         var namesOld = request.Hosts.Contains(old) || request.NodeHosts.Values.Contains(old);
         var lacksNew = !request.Hosts.IsEmpty && !request.Hosts.Contains(host);

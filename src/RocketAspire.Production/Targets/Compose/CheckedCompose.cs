@@ -146,21 +146,17 @@ internal sealed class CheckedCompose(ComposeTarget target, IDeployContext contex
     private async Task StartNodesAsync()
     {
         // Their former containers wouldn't know new volumes and secrets.
-        var removal = engine.Compose.With("rm", "--force", ComposePublisher.Prepare);
-        if (HasSetup) removal = removal.With(ComposePublisher.Setup);
-        await removal.DemandAsync().ConfigureAwait(false);
+        string[] jobs = HasSetup ? [ComposePublisher.Prepare, ComposePublisher.Setup] : [ComposePublisher.Prepare];
+        await engine.Compose.Remove(jobs).DemandAsync().ConfigureAwait(false);
 
-        var up = engine.Compose.With("up", "--detach", "--wait");
-        if (IsRunning) up = up.With("--no-recreate");
-        await engine.RunWatchedAsync(up.With(target.NodeNames), target.NodeNames).ConfigureAwait(false);
+        var up = engine.Compose.StartHealthy(IsRunning ? Recreation.Never : Recreation.IfChanged, target.NodeNames);
+        await engine.RunWatchedAsync(up, target.NodeNames).ConfigureAwait(false);
     }
 
     private async Task StartProxyAsync()
     {
         var serving = IsRunning ? state.Containers.FirstOrDefault(static one => one.Service == Proxy && one.IsHealthy) : null;
-        var up = engine.Compose.With("up", "--detach", "--wait");
-        if (serving is not null) up = up.With("--no-recreate");
-        up = up.With("--no-deps", Proxy);
+        var up = engine.Compose.StartHealthyAlone(serving is null ? Recreation.IfChanged : Recreation.Never, Proxy);
         var title = $"Starting the proxy of {Cluster.Name}";
         await context.ShowAsync(title, () => engine.RunWatchedAsync(up, [Proxy])).ConfigureAwait(false);
 
@@ -171,7 +167,8 @@ internal sealed class CheckedCompose(ComposeTarget target, IDeployContext contex
     /// <summary>No service needs the dashboard, so its failure is only a warning.</summary>
     private async Task StartDashboardAsync()
     {
-        var answer = await engine.Compose.AskAsync("up", "--detach", "--no-deps", ComposePublisher.DashboardName).ConfigureAwait(false);
+        var answer = await engine.Compose.StartAlone(Recreation.IfChanged, ComposePublisher.DashboardName).AskAsync()
+            .ConfigureAwait(false);
         if (!answer.IsGood) context.Warn($"Apache's dashboard of {Cluster.Name} didn't start: {answer.Reason}");
     }
 }

@@ -15,8 +15,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     private readonly Dictionary<(string Service, int Port), ProgramTunnel> _tunnels = [];
     private readonly EngineLocation _engine = new(program, [.. folder.Record!.Active.Select(static node => node.Port)]);
-
-    private OuterProgram Compose => program.With(ComposeProject.FileOptions(Folder.Path));
+    private readonly ComposeDriver _compose = new(program, folder.Path);
 
     public override async Task<string> ReachAsync(RecordedNode node, CancellationToken token)
     {
@@ -32,7 +31,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     public override async Task PrepareAsync(CancellationToken token)
     {
         // Otherwise each node would start as a new one, with an empty volume, beside a cluster that runs under another project.
-        var known = await Compose.With("ps", "--all", "--services").RunAsync(token);
+        var known = await _compose.AllServices.RunAsync(token);
         if (!ProgramAnswer.Lines(known).Intersect(Record.Active.Select(static node => node.Name)).Any())
         {
             throw new ToolException(ToolExit.Failed,
@@ -40,19 +39,16 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
         }
 
         // A start of all containers would run the former preparation, with the certificates that it carries or with missing mounts.
-        if (Record.CarriesFiles)
-            await Compose.With("up", "--no-start", "--no-deps", ComposePublisher.Prepare).RunAsync(token);
-        await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token);
+        if (Record.CarriesFiles) await _compose.Create(ComposePublisher.Prepare).RunAsync(token);
+        await _compose.RunOnce(ComposePublisher.Prepare).RunAsync(token);
         if (Record.RepairsOffsets) await TryOffsetsRepairAsync(token);
     }
 
     /// <summary>The engine logs all output of a container's first process, so a store is read with <c>exec</c> where possible.</summary>
     public override StoreShell ShellOf(RecordedNode node, bool isRunning)
     {
-        var bash = isRunning
-            ? Compose.With("exec", "-T", node.Name, "bash", "-s")
-            : Compose.With("run", "--rm", "--no-deps", "-T", "--entrypoint", "bash", node.Name, "-s");
-        return new(bash, Machine: "");
+        var bash = isRunning ? _compose.Inside(node.Name).With("bash") : _compose.RunShell(node.Name, "bash");
+        return new(bash.With("-s"), Machine: "");
     }
 
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
@@ -61,9 +57,9 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     }
 
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
-        DemandNoRefusalFromAsync(Compose.With("exec", "-T", node.Name).With(StartGuard.VerdictCommand), token);
+        DemandNoRefusalFromAsync(_compose.Inside(node.Name).With(StartGuard.VerdictCommand), token);
 
-    public override Task StopAsync(RecordedNode node, CancellationToken token) => Compose.With("stop", node.Name).RunAsync(token);
+    public override Task StopAsync(RecordedNode node, CancellationToken token) => _compose.Stop(node.Name).RunAsync(token);
 
     public override Task RestartAsync(RecordedNode node, CancellationToken token) => UpAsync(node.Name, always: true, token);
 
@@ -91,7 +87,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     private async Task TryOffsetsRepairAsync(CancellationToken token)
     {
         var trial = OffsetsRepair.Functions + "repair_offsets /dev/null /tmp/offsets-repair\n[ $repair_state != failed ]";
-        var shell = Compose.With("run", "--rm", "--no-deps", "-T", "--entrypoint", "sh", ComposePublisher.Prepare) with { Token = token };
+        var shell = _compose.RunShell(ComposePublisher.Prepare, "sh") with { Token = token };
         var answer = await shell.AskAsync("-c", trial);
         if (answer.IsGood) return;
         var why = answer.IsLate ? "the trial didn't end" : answer.Reason;
@@ -110,15 +106,14 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
         lock (_tunnels)
         {
             if (!_tunnels.ContainsKey((service, port)))
-                _tunnels[(service, port)] = new(Compose.With("exec", "-T", service, "bash", "-c", script));
+                _tunnels[(service, port)] = new(_compose.Inside(service).With("bash", "-c", script));
             return _tunnels[(service, port)].Address;
         }
     }
 
     private async Task<bool> IsRunningAsync(string service, CancellationToken token) =>
-        ProgramAnswer.Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token))
-            .Contains(service);
+        ProgramAnswer.Lines(await _compose.RunningServices.RunAsync(token)).Contains(service);
 
     private Task<string> UpAsync(string service, bool always, CancellationToken token) =>
-        Compose.With("up", "--detach", "--no-deps").With(always ? ["--force-recreate"] : []).With(service).RunAsync(token);
+        _compose.StartAlone(always ? Recreation.Always : Recreation.IfChanged, service).RunAsync(token);
 }

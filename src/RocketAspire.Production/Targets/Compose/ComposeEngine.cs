@@ -1,6 +1,5 @@
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Programs;
-using RocketAspire.Production.Publishing.Compose;
 
 namespace RocketAspire.Production.Targets.Compose;
 
@@ -14,7 +13,7 @@ internal sealed record ComposeEngine(ComposeSite Site, OuterProgram Program, Dep
     /// <summary>For commands that must also run after a cancellation.</summary>
     public OuterProgram Cleanup => Program with { Token = CancellationToken.None };
 
-    public OuterProgram Compose => Patient.With("compose", "-p", Cluster.Project).With(ComposeProject.FileOptions(Cluster.Folder));
+    public ComposeDriver Compose => new(Patient.With("compose", "-p", Cluster.Project), Cluster.Folder);
 
     public static async Task<ComposeEngine> ConnectAsync(IDeployContext context, DeployedCluster cluster)
     {

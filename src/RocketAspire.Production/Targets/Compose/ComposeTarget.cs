@@ -64,9 +64,8 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
         var removal = engine.Cleanup.With("rm", "--force", name);
         await removal.AskAsync().ConfigureAwait(false);
 
-        var setup = engine.Compose.With("run", "--rm", "--no-deps", "--name", name);
-        if (keepsRights) setup = setup.With("-e", KeepsRightsVariable + "=yes");
-        setup = setup.With("-T", ComposePublisher.Setup);
+        string[] rights = keepsRights ? ["-e", KeepsRightsVariable + "=yes"] : [];
+        var setup = engine.Compose.RunOnce(ComposePublisher.Setup, ["--name", name, .. rights]);
         try
         {
             await engine.RunWatchedAsync(setup with { OnLine = onLine }, NodeNames).ConfigureAwait(false);

@@ -12,7 +12,7 @@ internal sealed class CheckedKubernetes(
 {
     protected override DeployTarget Target => target;
 
-    private KubernetesScope Scope => site.In(Cluster.Project);
+    private KubernetesDriver Driver => site.In(Cluster.Project);
 
     private bool HasSetup => Cluster.Content.SetupJob is not null;
 
@@ -54,34 +54,34 @@ internal sealed class CheckedKubernetes(
     private async Task RemoveFormerObjectsAsync()
     {
         if (whyLeftAlone is not null) throw NoLongerEmpty();
-        var former = $"{KubernetesScope.OfCluster},app.kubernetes.io/instance={Cluster.Former.Record!.Name}";
+        var former = $"{KubernetesDriver.OfCluster},app.kubernetes.io/instance={Cluster.Former.Record!.Name}";
         await StopEmptyNodesAsync(former).ConfigureAwait(false);
 
         const string Kinds = "statefulsets,deployments,jobs,configmaps,poddisruptionbudgets";
-        await Scope.Patient.DemandAsync("delete", Kinds, "-l", former, "--cascade=foreground").ConfigureAwait(false);
+        await Driver.Patient.DemandAsync("delete", Kinds, "-l", former, "--cascade=foreground").ConfigureAwait(false);
 
         // A new load balancer would get another address.
         var exceptProxy = Cluster.Record.Proxies.Count > 0 ? $",{PodParts.ComponentLabel}!={KubernetesPublisher.Proxy}" : "";
-        await Scope.Patient.DemandAsync("delete", "services", "-l", former + exceptProxy).ConfigureAwait(false);
-        await Scope.Kubectl.DemandAsync("delete", "secret", PodParts.SecretName, PodParts.TlsSecretName, "--ignore-not-found")
+        await Driver.Patient.DemandAsync("delete", "services", "-l", former + exceptProxy).ConfigureAwait(false);
+        await Driver.Kubectl.DemandAsync("delete", "secret", PodParts.SecretName, PodParts.TlsSecretName, "--ignore-not-found")
             .ConfigureAwait(false);
     }
 
     private async Task StopEmptyNodesAsync(string selector)
     {
-        var sets = await Scope.ListAsync("statefulsets", "-l", selector).ConfigureAwait(false);
-        var pods = await Scope.ListAsync("pods", "-l", selector).ConfigureAwait(false);
+        var sets = await Driver.ListAsync("statefulsets", "-l", selector).ConfigureAwait(false);
+        var pods = await Driver.ListAsync("pods", "-l", selector).ConfigureAwait(false);
         try
         {
-            foreach (var set in sets) await Scope.Kubectl.DemandAsync(Scaling(set, "0")).ConfigureAwait(false);
-            await Scope.Patient.DemandAsync("delete", "pods", "-l", selector + ",statefulset.kubernetes.io/pod-name", "--ignore-not-found")
+            foreach (var set in sets) await Driver.Kubectl.DemandAsync(Scaling(set, "0")).ConfigureAwait(false);
+            await Driver.Patient.DemandAsync("delete", "pods", "-l", selector + ",statefulset.kubernetes.io/pod-name", "--ignore-not-found")
                 .ConfigureAwait(false);
-            var isEmpty = await new KubernetesStores(Scope, Cluster.Former.Record!).AreEmptyAsync(pods).ConfigureAwait(false);
+            var isEmpty = await new KubernetesStores(Driver, Cluster.Former.Record!).AreEmptyAsync(pods).ConfigureAwait(false);
             if (!isEmpty) throw NoLongerEmpty();
         }
         catch
         {
-            foreach (var set in sets) await Scope.Cleanup.DemandAsync(Scaling(set, set["spec", "replicas"].Text)).ConfigureAwait(false);
+            foreach (var set in sets) await Driver.Cleanup.DemandAsync(Scaling(set, set["spec", "replicas"].Text)).ConfigureAwait(false);
             throw;
         }
     }
@@ -90,10 +90,10 @@ internal sealed class CheckedKubernetes(
     {
         await site.CreateNamespaceAsync(Cluster.Project).ConfigureAwait(false);
         await site.Kubectl.DemandAsync(target.Marking).ConfigureAwait(false);
-        await KubernetesSetup.RemoveJobsAsync(Scope).ConfigureAwait(false);
-        await Scope.Patient.DemandAsync("apply", "-l", "!" + SetupJob.FolderLabel, "-k", Cluster.Folder).ConfigureAwait(false);
+        await KubernetesSetup.RemoveJobsAsync(Driver).ConfigureAwait(false);
+        await Driver.Patient.DemandAsync("apply", "-l", "!" + SetupJob.FolderLabel, "-k", Cluster.Folder).ConfigureAwait(false);
 
-        var objects = await Scope.ListAsync("statefulsets,pods").ConfigureAwait(false);
+        var objects = await Driver.ListAsync("statefulsets,pods").ConfigureAwait(false);
         var sets = objects.FindAll(one => one.IsNodeSet && target.SetNames.Contains(one.Name));
         foreach (var set in sets)
         {
@@ -112,29 +112,29 @@ internal sealed class CheckedKubernetes(
         var name = "statefulset/" + set.Name;
         var seen = "--for=jsonpath={.status.observedGeneration}=" + set["metadata", "generation"].Text;
         // A controller that can't create a pod may leave the status as it is. The wait for the nodes then names the reason.
-        await Scope.Kubectl.AskAsync("wait", seen, name, KubernetesScope.OneWait).ConfigureAwait(false);
+        await Driver.Kubectl.AskAsync("wait", seen, name, KubernetesDriver.OneWait).ConfigureAwait(false);
 
-        var current = await Scope.GetAsync(name).ConfigureAwait(false);
+        var current = await Driver.GetAsync(name).ConfigureAwait(false);
         var template = current["status", "updateRevision"];
         if (!template.Exists) return;
-        var outdated = $"{KubernetesScope.OfCluster},{PodParts.ComponentLabel}={set.Name},controller-revision-hash!={template.Text}";
-        await Scope.Patient.DemandAsync("delete", "pods", "-l", outdated, "--field-selector", "status.phase=Pending").ConfigureAwait(false);
+        var outdated = $"{KubernetesDriver.OfCluster},{PodParts.ComponentLabel}={set.Name},controller-revision-hash!={template.Text}";
+        await Driver.Patient.DemandAsync("delete", "pods", "-l", outdated, "--field-selector", "status.phase=Pending").ConfigureAwait(false);
     }
 
     /// <summary>After refusals by a quota, the controller pauses for up to 16 minutes, unless the set changes.</summary>
     private async Task WakeControllerAsync(KubernetesObject set)
     {
-        var stamp = $"rocketaspire.retried={Scope.Time.GetUtcNow():O}";
-        await Scope.Kubectl.DemandAsync("annotate", "--overwrite", "statefulset/" + set.Name, stamp).ConfigureAwait(false);
+        var stamp = $"rocketaspire.retried={Driver.Time.GetUtcNow():O}";
+        await Driver.Kubectl.DemandAsync("annotate", "--overwrite", "statefulset/" + set.Name, stamp).ConfigureAwait(false);
     }
 
     private async Task DemandCurrentPodsAsync()
     {
-        var pods = await Scope.ListAsync("pods").ConfigureAwait(false);
+        var pods = await Driver.ListAsync("pods").ConfigureAwait(false);
         List<string> outdated = [];
         foreach (var node in Cluster.Record.Active)
         {
-            var name = KubernetesTarget.PodOf(node);
+            var name = KubernetesDriver.PodOf(node);
             if (pods.Exists(pod => pod.Name == name && pod.Revision != node.Revision)) outdated.Add(name);
         }
 
@@ -149,8 +149,8 @@ internal sealed class CheckedKubernetes(
 
     private async Task AwaitNodesAsync(Func<string, Task> report)
     {
-        var watch = new KubernetesWatch(Scope, Cluster, target.SetNames, report);
-        foreach (var (set, count) in Cluster.Record.Active.CountBy(KubernetesTarget.SetOf))
+        var watch = new KubernetesWatch(Driver, Cluster, target.SetNames, report);
+        foreach (var (set, count) in Cluster.Record.Active.CountBy(KubernetesDriver.SetOf))
         {
             var name = "statefulset/" + set;
             var ready = $"--for=jsonpath={{.status.readyReplicas}}={count}";
@@ -160,13 +160,13 @@ internal sealed class CheckedKubernetes(
 
     private async Task<bool> HasReadyPodsAsync(string name, int count)
     {
-        var set = await Scope.GetAsync(name).ConfigureAwait(false);
+        var set = await Driver.GetAsync(name).ConfigureAwait(false);
         return set["status", "readyReplicas"].Number == count;
     }
 
     private Task AwaitProxyAsync(Func<string, Task> report)
     {
-        var watch = new KubernetesWatch(Scope, Cluster, [KubernetesPublisher.Proxy], report);
+        var watch = new KubernetesWatch(Driver, Cluster, [KubernetesPublisher.Proxy], report);
         return watch.UntilAsync(["rollout", "status", "deployment/" + KubernetesPublisher.Proxy]);
     }
 }

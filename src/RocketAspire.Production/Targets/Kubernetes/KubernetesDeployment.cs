@@ -6,6 +6,7 @@ using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Production.Publishing.Records;
+using static RocketAspire.Production.Targets.Kubernetes.KubernetesDriver;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
 
@@ -20,9 +21,14 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     /// <summary>One caller at a time opens or closes the tunnels to a target.</summary>
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _gates = new();
 
-    private OuterProgram Kubectl => Record.Project is null || program.Words.Any(static word => Namespace().IsMatch(word))
-        ? program
-        : program.With("-n", Record.Project);
+    private KubernetesDriver Driver
+    {
+        get
+        {
+            var namesNamespace = program.Words.Any(static word => Namespace().IsMatch(word));
+            return new(Record.Project is null || namesNamespace ? program : program.With("-n", Record.Project), TimeProvider.System);
+        }
+    }
 
     public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => ReachPeerPortAsync(node, node.Port, token);
 
@@ -45,7 +51,7 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     {
         foreach (var node in Record.Active.DistinctBy(static node => node.Group))
         {
-            var set = node.Group ?? KubernetesPlacement.NameServers;
+            var set = SetOf(node);
             if (await GetAsync("statefulset/" + set, "spec.template.spec." + RevisionPath, token) != node.Revision)
             {
                 throw new ToolException(ToolExit.Failed,
@@ -68,7 +74,7 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     }
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
-        new(Kubectl.With("exec", "-i", "pod/" + PodOf(node), "--", "bash", "-s"), node.Host);
+        new(Driver.Inside(node, "-i").With("bash", "-s"), node.Host);
 
     /// <summary>Kubernetes starts pods by itself, but it keeps one of an earlier publish that can't start.</summary>
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
@@ -82,14 +88,14 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     }
 
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
-        DemandNoRefusalFromAsync(Kubectl.With("exec", "pod/" + PodOf(node), "--").With(StartGuard.VerdictCommand), token);
+        DemandNoRefusalFromAsync(Driver.Inside(node).With(StartGuard.VerdictCommand), token);
 
     public override Task StopAsync(RecordedNode node, CancellationToken token) => RestartAsync(node, token);
 
     public override async Task RestartAsync(RecordedNode node, CancellationToken token)
     {
         var pod = "pod/" + PodOf(node);
-        await Kubectl.With("delete", pod, "--ignore-not-found").RunAsync(token);
+        await Driver.Delete(pod).RunAsync(token);
         var gate = await EnterAsync(pod, token);
         try
         {
@@ -104,8 +110,8 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     /// <summary>A Deployment replaces changed pods by itself, one at a time.</summary>
     public override async Task RenewProxyAsync(string proxy, bool always, CancellationToken token)
     {
-        if (always) await Kubectl.With("rollout", "restart", Proxy).RunAsync(token);
-        await Kubectl.With("rollout", "status", Proxy, $"--timeout={program.LimitSeconds}s").RunAsync(token);
+        if (always) await Driver.Rollout("restart", Proxy).RunAsync(token);
+        await Driver.Rollout("status", Proxy).With($"--timeout={program.LimitSeconds}s").RunAsync(token);
     }
 
     /// <summary>Kubernetes calls a frozen pod ready for another minute, so one of the pods is asked too.</summary>
@@ -135,8 +141,6 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         base.Dispose();
     }
 
-    private static string PodOf(RecordedNode node) => KubernetesPublisher.PodOf(node.Host);
-
     private static void Stop(Process process)
     {
         process.Kill(entireProcessTree: true);
@@ -151,14 +155,14 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     }
 
     private async Task<string> GetAsync(string name, string path, CancellationToken token) =>
-        (await Kubectl.With("get", name, "--ignore-not-found", "-o", $"jsonpath={{.{path}}}").RunAsync(token)).Trim();
+        (await Driver.Field(name, path).RunAsync(token)).Trim();
 
     private async Task<string> ForwardAsync(string target, int port, CancellationToken token)
     {
         var key = (target, port);
         if (_tunnels.TryGetValue(key, out var open) && open.Address.Length > 0 && !open.Process.HasExited) return open.Address;
         Close(key);
-        var process = Kubectl.With("port-forward", "--address", "127.0.0.1", target, $":{port}").Start();
+        var process = Driver.Forward(target, port).Start();
         _tunnels[key] = (process, "");
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         if (Forwarded().Match(await FirstLineAsync(process, token) ?? "") is not { Success: true } found)

@@ -88,7 +88,7 @@ internal sealed class KubernetesObstacles(
         {
             // The scheduler may not try the waiting pods again for minutes.
             return $"{strict.Name} still keeps its machine to itself; when its group may pause, run {kubectl} delete pod {strict.Name} "
-                + $"and {kubectl} delete pods -l {KubernetesScope.OfCluster} --field-selector status.phase=Pending";
+                + $"and {kubectl} delete pods -l {KubernetesDriver.OfCluster} --field-selector status.phase=Pending";
         }
 
         if (condition.Says("Insufficient memory")) return $"add a machine, or ask for less with {Setting("Heap")}";

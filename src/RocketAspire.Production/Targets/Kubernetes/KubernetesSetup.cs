@@ -6,7 +6,7 @@ namespace RocketAspire.Production.Targets.Kubernetes;
 
 /// <summary>One run of the set-up Job.</summary>
 /// <param name="onLine">Gets each line of its log once.</param>
-internal sealed class KubernetesSetup(KubernetesScope scope, string cluster, Func<string, Task> onLine)
+internal sealed class KubernetesSetup(KubernetesDriver driver, string cluster, Func<string, Task> onLine)
 {
     private const string Job = "job/" + SetupJob.NameInDeployment;
 
@@ -18,35 +18,35 @@ internal sealed class KubernetesSetup(KubernetesScope scope, string cluster, Fun
     private string? _failure;
 
     /// <summary>The Job of an earlier publish may still apply its own declarations. This returns when its pods are gone.</summary>
-    public static Task RemoveJobsAsync(KubernetesScope scope) => scope.Patient.DemandAsync(
-        "delete", "jobs", "-l", $"{KubernetesScope.OfCluster},{PodParts.ComponentLabel}={SetupJob.Name}", "--cascade=foreground");
+    public static Task RemoveJobsAsync(KubernetesDriver driver) => driver.Patient.DemandAsync(
+        "delete", "jobs", "-l", $"{KubernetesDriver.OfCluster},{PodParts.ComponentLabel}={SetupJob.Name}", "--cascade=foreground");
 
     /// <returns>The answer to the last request for its log.</returns>
     /// <exception cref="RocketMQSettingException">It has failed, or can't succeed.</exception>
     public async Task<ProgramAnswer> RunAsync(string manifest, KubernetesWatch watch)
     {
-        await RemoveJobsAsync(scope).ConfigureAwait(false);
+        await RemoveJobsAsync(driver).ConfigureAwait(false);
         try
         {
-            await scope.CreateAsync(manifest).ConfigureAwait(false);
+            await driver.CreateAsync(manifest).ConfigureAwait(false);
             await watch.UntilAsync(["wait", "--for=condition=complete", Job], HasEndedAsync).ConfigureAwait(false);
-            if (_failure is null) return await PassLogAsync(scope.Kubectl).ConfigureAwait(false);
+            if (_failure is null) return await PassLogAsync(driver.Kubectl).ConfigureAwait(false);
             throw new RocketMQSettingException($"the set-up of {cluster} failed: {_failure}", RocketMQSettingException.Machine);
         }
         catch
         {
-            await PassLogAsync(scope.Cleanup).ConfigureAwait(false);
+            await PassLogAsync(driver.Cleanup).ConfigureAwait(false);
             // It would change secrets and rights after the deployment has ended.
-            await scope.Cleanup.AskAsync("delete", Job, "--ignore-not-found", "--wait=false").ConfigureAwait(false);
+            await driver.Cleanup.AskAsync("delete", Job, "--ignore-not-found", "--wait=false").ConfigureAwait(false);
             throw;
         }
     }
 
     private async Task<bool> HasEndedAsync()
     {
-        var job = await scope.GetAsync(Job).ConfigureAwait(false);
+        var job = await driver.GetAsync(Job).ConfigureAwait(false);
         if (job.Condition("Complete").Exists) return true;
-        var log = (await PassLogAsync(scope.Kubectl).ConfigureAwait(false)).Output;
+        var log = (await PassLogAsync(driver.Kubectl).ConfigureAwait(false)).Output;
         if (job.Condition("Failed") is { Exists: true } failure)
             _failure = ProgramAnswer.EndOfLog(log) is { Length: > 0 } lines ? lines : failure["message"].Text;
         else _failure = await MissingMasterAsync(log).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class KubernetesSetup(KubernetesScope scope, string cluster, Fun
     {
         var attempts = Array.FindAll(ProgramAnswer.Lines(log), static line => line.Contains(NoMaster, StringComparison.Ordinal));
         if (attempts.Length <= _attemptsWithoutMaster) return null;
-        var pods = await scope.ListAsync("pods", "-l", KubernetesScope.OfCluster).ConfigureAwait(false);
+        var pods = await driver.ListAsync("pods", "-l", KubernetesDriver.OfCluster).ConfigureAwait(false);
         _attemptsWithoutMaster = attempts.Length;
         return pods.Exists(static pod => pod.IsNode && !pod.IsOfNameServers && !pod.IsReady) ? null : attempts[^1];
     }

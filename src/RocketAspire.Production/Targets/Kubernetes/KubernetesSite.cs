@@ -30,7 +30,7 @@ internal sealed class KubernetesSite(IDeployContext context) : DeploySite
 
     public OuterProgram Kubectl => ProgramOf(context, ["kubectl", .. Options]);
 
-    public KubernetesScope In(string name) => new(Kubectl.With("-n", name), context.Time);
+    public KubernetesDriver In(string name) => new(Kubectl.With("-n", name), context.Time);
 
     public override DeployTarget TargetOf(DeployedCluster cluster) => new KubernetesTarget(cluster);
 
@@ -51,7 +51,7 @@ internal sealed class KubernetesSite(IDeployContext context) : DeploySite
         if (!found.IsGood)
         {
             var why = $"kubectl can't read the namespace {name}: {found.Reason}";
-            return KubernetesScope.IsBarred(found) ? new([], null, [], why) : throw Unread(why);
+            return KubernetesDriver.IsBarred(found) ? new([], null, [], why) : throw Unread(why);
         }
 
         List<KubernetesObject> objects = [.. KubernetesObject.Parse(found.Output)["items"].Items];

@@ -11,7 +11,7 @@ namespace RocketAspire.Production.Targets.Kubernetes;
 /// It reads a claim on the machine of its pod. Without such a pod, a hostPath volume without node affinity counts as empty only in a
 /// Kubernetes with one machine.
 /// </remarks>
-internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord record)
+internal sealed class KubernetesStores(KubernetesDriver driver, ClusterRecord record)
 {
     private const string Reader = "pod/" + ClaimReader.Name;
 
@@ -28,7 +28,7 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
     {
         try
         {
-            var list = (await scope.GetAsync(KubernetesSite.NodeKinds).ConfigureAwait(false))["items"];
+            var list = (await driver.GetAsync(KubernetesSite.NodeKinds).ConfigureAwait(false))["items"];
             if (!list.Exists || list.Items.Any(HasOtherStorage)) return false;
             var claims = list.Items.Where(one => one.IsClaim && (one.IsOfCluster || record.Nodes.Any(node => node.Volume == one.Name)));
             foreach (var claim in claims.Where(static one => !WasNeverBound(one)))
@@ -60,9 +60,9 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
     /// <summary>The scheduler may put the reader on each machine, where the path of such a volume is another folder.</summary>
     private async Task DemandOnePlaceAsync(KubernetesObject claim)
     {
-        var volume = (await scope.GetAsync("persistentvolume/" + claim["spec", "volumeName"].Text).ConfigureAwait(false))["spec"];
+        var volume = (await driver.GetAsync("persistentvolume/" + claim["spec", "volumeName"].Text).ConfigureAwait(false))["spec"];
         if (!volume["hostPath"].Exists || volume["nodeAffinity"].Exists) return;
-        if (await scope.ListAsync("nodes").ConfigureAwait(false) is not [_])
+        if (await driver.ListAsync("nodes").ConfigureAwait(false) is not [_])
             throw new RocketMQSettingException($"the volume of {claim.Name} is a folder on an unknown machine");
     }
 
@@ -72,11 +72,11 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
         var folder = pod.Container["volumeMounts"].Named(PodParts.Data)["mountPath"];
         if (folder.Exists && pod["status", "containerStatuses"].Named(container)["state", "running"].Exists)
         {
-            var answer = await scope.Kubectl.AskAsync(["exec", pod.Name, "-c", container, "--", .. EmptyStore.Command(folder.Text)])
+            var answer = await driver.Kubectl.AskAsync(["exec", pod.Name, "-c", container, "--", .. EmptyStore.Command(folder.Text)])
                 .ConfigureAwait(false);
             if (EmptyStore.IsConfirmedBy(answer)) await DemandReaderAsync(claim, machine).ConfigureAwait(false);
             // A container that keeps restarting may have ended under the command.
-            if (answer.IsGood || (pod.IsReady && !KubernetesScope.IsBarred(answer))) return EmptyStore.IsConfirmedBy(answer);
+            if (answer.IsGood || (pod.IsReady && !KubernetesDriver.IsBarred(answer))) return EmptyStore.IsConfirmedBy(answer);
         }
 
         return await ReadsEmptyAsync(claim, machine).ConfigureAwait(false);
@@ -97,8 +97,8 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
 
     private async Task CreateReaderAsync(string claim, string? machine, params string[] options)
     {
-        await scope.Kubectl.DemandAsync("delete", Reader, "--ignore-not-found").ConfigureAwait(false);
-        await scope.CreateAsync(ClaimReader.Manifest(claim, _image, EmptyStore.Command(ClaimReader.Folder), machine), options)
+        await driver.Delete(Reader).DemandAsync().ConfigureAwait(false);
+        await driver.CreateAsync(ClaimReader.Manifest(claim, _image, EmptyStore.Command(ClaimReader.Folder), machine), options)
             .ConfigureAwait(false);
     }
 
@@ -110,13 +110,13 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
             var reader = await AwaitReaderAsync().ConfigureAwait(false);
             if (!LacksImage(reader) || _image == UsualImage)
             {
-                var log = await scope.Kubectl.AskAsync("logs", Reader, "-c", ClaimReader.Name).ConfigureAwait(false);
+                var log = await driver.Kubectl.AskAsync("logs", Reader, "-c", ClaimReader.Name).ConfigureAwait(false);
                 return log.IsGood ? EmptyStore.IsConfirmedBy(log) : throw new RocketMQSettingException(log.Reason);
             }
         }
         finally
         {
-            await scope.Cleanup.AskAsync("delete", Reader, "--ignore-not-found", "--wait=false").ConfigureAwait(false);
+            await driver.Cleanup.AskAsync("delete", Reader, "--ignore-not-found", "--wait=false").ConfigureAwait(false);
         }
 
         // A wrong image may be the reason why the cluster never ran.
@@ -126,14 +126,14 @@ internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord reco
 
     private async Task<KubernetesObject> AwaitReaderAsync()
     {
-        var since = scope.Time.GetTimestamp();
+        var since = driver.Time.GetTimestamp();
         while (true)
         {
-            var wait = await scope.Kubectl.AskAsync("wait", KubernetesScope.OneWait, "--for=jsonpath={.status.phase}=Succeeded", Reader)
+            var wait = await driver.Kubectl.AskAsync("wait", KubernetesDriver.OneWait, "--for=jsonpath={.status.phase}=Succeeded", Reader)
                 .ConfigureAwait(false);
-            var reader = await scope.GetAsync(Reader).ConfigureAwait(false);
-            var hasEnded = !KubernetesScope.HasTimedOut(wait) || reader.States.Any(static state => state["state", "terminated"].Exists);
-            if (hasEnded || LacksImage(reader) || scope.Time.GetElapsedTime(since) > ReaderLimit) return reader;
+            var reader = await driver.GetAsync(Reader).ConfigureAwait(false);
+            var hasEnded = !KubernetesDriver.HasTimedOut(wait) || reader.States.Any(static state => state["state", "terminated"].Exists);
+            if (hasEnded || LacksImage(reader) || driver.Time.GetElapsedTime(since) > ReaderLimit) return reader;
         }
     }
 

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using RocketAspire.Hosting;
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Publishing.Kubernetes;
-using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
 
@@ -11,17 +10,13 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster) : Deploy
 {
     public override string Place => "the namespace " + Cluster.Project;
 
-    public List<string> SetNames => [.. Cluster.Record.Active.Select(SetOf).Distinct()];
+    public List<string> SetNames => [.. Cluster.Record.Active.Select(KubernetesDriver.SetOf).Distinct()];
 
     /// <summary>The arguments of kubectl that mark the namespace as this application's.</summary>
     public string[] Marking =>
         ["annotate", "--overwrite", "namespace", Cluster.Project, $"{DeploySite.OwnerKey}={Cluster.Application.Mark}"];
 
     private string OwnNamespaceAdvice => $"give this one its own with RocketMQ:{Cluster.Name}:KubernetesNamespace{NewFolderAdvice}";
-
-    public static string SetOf(RecordedNode node) => node.Group ?? KubernetesPlacement.NameServers;
-
-    public static string PodOf(RecordedNode node) => KubernetesPublisher.PodOf(node.Host);
 
     public override async Task<CheckedTarget> CheckAsync(IDeployContext context)
     {
@@ -67,10 +62,10 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster) : Deploy
 
     protected override async Task RunSetupAsync(IDeployContext context, bool keepsRights, Func<string, Task> onLine)
     {
-        var scope = new KubernetesSite(context).In(Cluster.Project);
+        var driver = new KubernetesSite(context).In(Cluster.Project);
         var manifest = Cluster.Content.SetupJob!.OfDeployment(keepsRights ? [(KeepsRightsVariable, "yes")] : []);
-        var watch = new KubernetesWatch(scope, Cluster, [.. SetNames, SetupJob.Name], onLine);
-        var log = await new KubernetesSetup(scope, Cluster.Name, onLine).RunAsync(manifest, watch).ConfigureAwait(false);
+        var watch = new KubernetesWatch(driver, Cluster, [.. SetNames, SetupJob.Name], onLine);
+        var log = await new KubernetesSetup(driver, Cluster.Name, onLine).RunAsync(manifest, watch).ConfigureAwait(false);
 
         var mayHaveOldRights = keepsRights && Cluster.Content.Secrets.Count > 0;
         var hasLog = log.IsGood && log.Output.Length > 0;
@@ -105,7 +100,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster) : Deploy
         // The start leaves a cluster without a mark as it is.
         if (state.Owner is null) return;
         var pods = state.Objects.Where(static one => one.IsNode);
-        DemandKnownNodes(pods.Select(static pod => (pod.Name, (string?)pod.Revision)), PodOf);
+        DemandKnownNodes(pods.Select(static pod => (pod.Name, (string?)pod.Revision)), KubernetesDriver.PodOf);
     }
 
     private async Task DemandFreeNamesAsync(KubernetesSite site)

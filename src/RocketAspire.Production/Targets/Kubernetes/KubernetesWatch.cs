@@ -14,7 +14,7 @@ namespace RocketAspire.Production.Targets.Kubernetes;
 /// <param name="components">Those that the wait needs.</param>
 /// <param name="report">Gets each change of the progress.</param>
 internal sealed class KubernetesWatch(
-    KubernetesScope scope, DeployedCluster cluster, IReadOnlyList<string> components, Func<string, Task> report)
+    KubernetesDriver driver, DeployedCluster cluster, IReadOnlyList<string> components, Func<string, Task> report)
 {
     private const int MostRestarts = 3;
     private const string Scheduled = ".status.conditions[?(@.type=='PodScheduled')]";
@@ -30,14 +30,14 @@ internal sealed class KubernetesWatch(
     /// <exception cref="RocketMQSettingException">The wait can't succeed, or Kubernetes doesn't answer.</exception>
     public async Task UntilAsync(string[] wait, Func<Task<bool>>? hasEnded = null)
     {
-        var since = scope.Time.GetTimestamp();
+        var since = driver.Time.GetTimestamp();
         long? firstError = null;
         while (true)
         {
-            var answer = await scope.Kubectl.AskAsync([.. wait, KubernetesScope.OneWait]).ConfigureAwait(false);
+            var answer = await driver.Kubectl.AskAsync([.. wait, KubernetesDriver.OneWait]).ConfigureAwait(false);
             if (answer.IsGood) return;
             if (answer.IsLate) throw new RocketMQSettingException(answer.Reason, RocketMQSettingException.Machine);
-            var error = KubernetesScope.HasTimedOut(answer) ? null : answer.Reason;
+            var error = KubernetesDriver.HasTimedOut(answer) ? null : answer.Reason;
             List<KubernetesObstacle> obstacles = [];
             try
             {
@@ -49,22 +49,22 @@ internal sealed class KubernetesWatch(
                 error = unread.Message;
             }
 
-            firstError = error is null ? null : firstError ?? scope.Time.GetTimestamp();
+            firstError = error is null ? null : firstError ?? driver.Time.GetTimestamp();
             var isOver = HasLasted(firstError, KubernetesObstacles.Short) || HasLasted(since, DeploySite.WorkLimit);
             var lasting = obstacles.Find(one => isOver || HasLasted(_firstSeen[(one.What, one.Timeout)], one.Timeout));
             if (lasting is not null) throw await FailureAsync(lasting).ConfigureAwait(false);
             if (isOver)
             {
-                string?[] facts = [error ?? answer.Reason, _progress, $"see {scope.Kubectl} get pods"];
+                string?[] facts = [error ?? answer.Reason, _progress, $"see {driver.Kubectl} get pods"];
                 throw new RocketMQSettingException(
                     $"the wait for {wait[^1]} of {cluster.Name} failed: {string.Join("; ", facts.OfType<string>())}",
                     RocketMQSettingException.Machine);
             }
 
-            if (error is not null) await Task.Delay(PauseAfterError, scope.Time, scope.Kubectl.Token).ConfigureAwait(false);
+            if (error is not null) await Task.Delay(PauseAfterError, driver.Time, driver.Kubectl.Token).ConfigureAwait(false);
         }
 
-        bool HasLasted(long? start, TimeSpan limit) => start is { } stamp && scope.Time.GetElapsedTime(stamp) >= limit;
+        bool HasLasted(long? start, TimeSpan limit) => start is { } stamp && driver.Time.GetElapsedTime(stamp) >= limit;
     }
 
     private static string LinesOf(string fields) => $"jsonpath={{range .items[*]}}{fields}{{\"\\n\"}}{{end}}";
@@ -80,13 +80,13 @@ internal sealed class KubernetesWatch(
 
     private async Task<List<KubernetesObstacle>> LookAsync()
     {
-        var selector = $"{KubernetesScope.OfCluster},{PodParts.ComponentLabel} in ({string.Join(',', components)})";
-        var scheduling = await scope.Kubectl.DemandAsync(
+        var selector = $"{KubernetesDriver.OfCluster},{PodParts.ComponentLabel} in ({string.Join(',', components)})";
+        var scheduling = await driver.Kubectl.DemandAsync(
             "get", "pods", "-l", selector, "-o", LinesOf($"{{.metadata.name}} {{{Scheduled}.reason}} {{{Scheduled}.message}}"))
             .ConfigureAwait(false);
         var kinds = components.Contains(KubernetesPublisher.Proxy) ? "pods,deployments" : KubernetesSite.NodeKinds + ",jobs";
-        var objects = await scope.ListAsync(kinds, "-l", selector).ConfigureAwait(false);
-        var events = await scope.Kubectl.AskAsync(
+        var objects = await driver.ListAsync(kinds, "-l", selector).ConfigureAwait(false);
+        var events = await driver.Kubectl.AskAsync(
             "get", "events", "--sort-by=.lastTimestamp", "-o", LinesOf("{.involvedObject.uid} {.reason} {.message}")).ConfigureAwait(false);
 
         var present = objects.FindAll(one => !IsFormer(one));
@@ -95,12 +95,12 @@ internal sealed class KubernetesWatch(
         var conditions = KubernetesRemark.Parse(scheduling).Where(one => !ignored.Contains(one.Subject));
         var remarks = events.IsGood ? KubernetesRemark.Parse(events.Output).ToList() : null;
         var refused = await RefusedAsync(needed).ConfigureAwait(false);
-        var obstacles = new KubernetesObstacles(cluster, scope.Kubectl, needed, remarks)
+        var obstacles = new KubernetesObstacles(cluster, driver.Kubectl, needed, remarks)
             .Find(conditions, makesRoom: objects.Exists(static one => one.Kind == "Pod" && one.IsLeaving))
             .Concat(Restarting(needed)).Concat(refused).DistinctBy(static one => one.What).ToList();
         // Each timeout has its own start: the work before the first failure doesn't count, and a new attempt resets nothing.
         _firstSeen = _firstSeen.Where(seen => obstacles.Exists(one => one.What == seen.Key.What)).ToDictionary();
-        foreach (var one in obstacles) _firstSeen.TryAdd((one.What, one.Timeout), scope.Time.GetTimestamp());
+        foreach (var one in obstacles) _firstSeen.TryAdd((one.What, one.Timeout), driver.Time.GetTimestamp());
 
         var pods = present.FindAll(static one => one.Kind == "Pod");
         var progress = $"{pods.Count(static pod => pod.IsReady)} of {pods.Count} pods are ready"
@@ -116,7 +116,7 @@ internal sealed class KubernetesWatch(
         List<KubernetesObstacle> refused = [];
         foreach (var pod in objects.Where(static one => one is { IsNode: true, IsOfNameServers: false, IsReady: false, Phase: "Running" }))
         {
-            var log = await scope.Kubectl.AskAsync("logs", "--tail=1", pod.Name, "-c", pod.Container["name"].Text).ConfigureAwait(false);
+            var log = await driver.Kubectl.AskAsync("logs", "--tail=1", pod.Name, "-c", pod.Container["name"].Text).ConfigureAwait(false);
             if (StartGuard.RefusalIn(log.Output, cluster.Folder)?.Split("; ", 2) is [var reason, var advice])
                 refused.Add(new($"{pod.Name} doesn't start", reason, advice, TimeSpan.Zero));
         }
@@ -147,7 +147,7 @@ internal sealed class KubernetesWatch(
 
             var end = state["lastState", "terminated"];
             var timeout = seen >= MostRestarts ? TimeSpan.Zero : KubernetesObstacles.Short;
-            var advice = $"correct its settings; if the cause is gone, end its pause with {scope.Kubectl} delete pod {pod.Name}";
+            var advice = $"correct its settings; if the cause is gone, end its pause with {driver.Kubectl} delete pod {pod.Name}";
             var reason = $"{end["reason"].Text} with exit code {end["exitCode"].Text}";
             yield return new($"{pod.Name} keeps restarting", reason, advice, timeout) { Log = [pod.Name, "-c", container] };
         }
@@ -158,7 +158,7 @@ internal sealed class KubernetesWatch(
         var reason = obstacle.Reason.TrimEnd('.');
         if (obstacle.Log is not null)
         {
-            var log = await scope.Kubectl.AskAsync(["logs", "--tail=60", .. obstacle.Log]).ConfigureAwait(false);
+            var log = await driver.Kubectl.AskAsync(["logs", "--tail=60", .. obstacle.Log]).ConfigureAwait(false);
             if (ProgramAnswer.EndOfLog(log.Output) is { Length: > 0 } lines) reason += ", and its log ends with: " + lines;
         }
 
