@@ -1,6 +1,7 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Production.Publishing;
@@ -16,6 +17,8 @@ internal static class PublishCommand
     {
         var app = cluster.ApplicationBuilder;
         if (app.Resources.OfType<RocketMQClusterResource>().Count() > 1) return cluster;
+        // Aspire would prepare the dashboard's HTTPS endpoint before the event, and fail without a developer certificate.
+        HostKinds.OptionsOf(app).DisableDashboard = true;
         app.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
             try
