@@ -132,15 +132,22 @@ public sealed class InstallationTests : HostScriptsCase
         Assert.Equal((0, "namesrv-1 runs already\nbroker-a runs already\n"), await RunAsync("start.sh"));
         // What the distribution's scripts were given.
         Assert.Equal(
-            $"-Xms1g -Xmx1g -Xmn512m -Duser.home={Folder["root/var/lib/rocketmq"]}\n",
+            $"-XX:+ExitOnOutOfMemoryError -Xms1g -Xmx1g -Xmn512m -Duser.home={Folder["root/var/lib/rocketmq"]}\n",
             File.ReadAllText(Folder["rocketmq/mqnamesrv.options"])
         );
-        Assert.Equal($"-Xmx1g -Duser.home={Folder["root/var/lib/rocketmq"]}\n", File.ReadAllText(Folder["rocketmq/mqbroker.options"]));
+        Assert.Equal(
+            $"-XX:+ExitOnOutOfMemoryError -Xmx1g -Duser.home={Folder["root/var/lib/rocketmq"]}\n",
+            File.ReadAllText(Folder["rocketmq/mqbroker.options"]));
     }
 
     private async Task SendsAndKeeps()
     {
-        await using var connection = RocketMQConnection.Create($"127.0.0.1:{Port(9876)}");
+        var secrets = FormerFolder.Open(Folder["out"]).Secrets;
+        await using var connection = new RocketMQConnection(new()
+        {
+            NameServers = [$"127.0.0.1:{Port(9876)}"],
+            Credentials = new(secrets["ROCKETMQ_NODES_KEY"], secrets["ROCKETMQ_NODES_SECRET"]),
+        });
         var broker = $"127.0.0.1:{Port(10911)}";
         await Eventually.TrueAsync("the broker is registered", async () =>
             (await new RocketMQAdmin(connection).GetClusterInfoAsync(TestContext.Current.CancellationToken)).BrokerAddrTable.ContainsKey(

@@ -120,7 +120,15 @@ internal static class ReleaseDefects
             ClusterTraits.DLedger,
             "Each thread that writes keeps 4 MB of the leader's heap. A leader that runs out of heap keeps running, and can skip "
                 + "messages or stop its timer.",
-            "Give each node a heap of at least 1 GB, as the defaults do. Restart a node whose log shows OutOfMemoryError."),
+            "Give each node a heap of at least 1 GB, as the defaults do. RocketAspire's start scripts end such a node; in your own, pass "
+                + "-XX:+ExitOnOutOfMemoryError."),
+        // MessageExtEncoder takes the buffer, and PopReviveService only logs each Throwable. Java code throws this error, not the JVM.
+        new(
+            "4.9.8 to 5.x",
+            ClusterTraits.None,
+            "Each thread that writes keeps maxMessageSize of direct memory. A broker that runs out of it keeps running, even with "
+                + "-XX:+ExitOnOutOfMemoryError. Sends fail, and it can drop its own writes, such as the retry of a popped message.",
+            "If a log shows OutOfMemoryError or OutOfDirectMemoryError, raise -XX:MaxDirectMemorySize and restart the broker."),
         // DLedgerEntryPusher.checkAppendFuture answers a push that has timed out already, so the leader never compares the logs again.
         new(
             "4.9.8 to 5.x",

@@ -20,6 +20,10 @@ public sealed class JvmOptionsTests
         Assert.DoesNotContain(options, static o => o.StartsWith("--", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_node_ends_when_its_heap_is_full() =>
+        Assert.Contains("-XX:+ExitOnOutOfMemoryError", JvmOptions.Of(Five, "-Xms1g -Xmx1g", 17, "/d", null).Split(' '));
+
     [Theory]
     [InlineData(9)]
     [InlineData(17)]

@@ -38,6 +38,8 @@ internal static class JvmOptions
         {
             // RocketMQ 4.9 passes an option that Java 19 has removed.
             "-XX:+IgnoreUnrecognizedVMOptions",
+            // As in the published start scripts.
+            "-XX:+ExitOnOutOfMemoryError",
             string.Create(CultureInfo.InvariantCulture, $"-XX:MaxDirectMemorySize={DirectMemoryMegabytes}m"),
             heap,
             "-XX:-AlwaysPreTouch",

@@ -10,6 +10,8 @@ shift 3
 . "$here/access.sh"
 # shellcheck source=/dev/null
 [ ! -f "$here/tls.sh" ] || . "$here/tls.sh"
+# A node that has run out of heap would keep running without some of its threads, and skip messages.
+export JAVA_OPT_EXT="-XX:+ExitOnOutOfMemoryError ${JAVA_OPT_EXT:-}"
 
 # The node gets a copy of its file with the secrets, which it can also change at run time.
 if [ "$launcher" = mqbroker ]; then
@@ -43,7 +45,7 @@ admit_peers() {
 }
 if [ -f "$here/plain_acl.yml" ] && [ "$launcher" != mqnamesrv ]; then
   write_home "$HOME/access" && admit_peers || exit 1
-  export JAVA_OPT_EXT="${JAVA_OPT_EXT:-} -Drocketmq.home.dir=$HOME/access"
+  JAVA_OPT_EXT="$JAVA_OPT_EXT -Drocketmq.home.dir=$HOME/access"
   [ -z "${ROCKETMQ_PEERS:-}" ] || while sleep 3; do admit_peers; done &
 fi
 

@@ -26,7 +26,8 @@ case $launcher in
   *) options=$BROKER_JAVA_OPTS ;;
 esac
 # Put behind the distribution's own options, where the last one counts. Logs go to user.home/logs/rocketmqlogs.
-JAVA_OPT_EXT="$options -Duser.home=$home"
+# A node that has run out of heap would keep running without some of its threads, and skip messages.
+JAVA_OPT_EXT="-XX:+ExitOnOutOfMemoryError $options -Duser.home=$home"
 
 # Without its secrets the node would take the sample accounts of the distribution.
 if [ "$launcher" != mqnamesrv ] && { [ -f "$etc/plain_acl.template" ] || grep -qiE '^ *"?authenticationEnabled"?[=:] ?true' "$conf"; }; then
