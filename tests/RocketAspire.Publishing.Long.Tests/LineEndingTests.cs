@@ -21,7 +21,9 @@ public sealed class LineEndingTests : IDisposable
         await GitAsync("init");
         await GitAsync("add", ".");
         await GitAsync("checkout-index", "--all", "--prefix=../checkout/");
-        Assert.Equal(Published.Files(_folder["repository/out"]), Published.Files(_folder["checkout/out"]));
+        Assert.Equal(
+            Published.Files(_folder["repository/out"]).Where(static file => Path.GetFileName(file.Path) != "secrets.env"),
+            Published.Files(_folder["checkout/out"]));
         Assert.Contains(("own.txt", "own\r\n"), Published.Files(_folder["checkout"]));
     }
 

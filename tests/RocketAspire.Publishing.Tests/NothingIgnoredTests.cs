@@ -107,9 +107,11 @@ public sealed class NothingIgnoredTests : IDisposable
     [InlineData("compose")]
     public void Each_switch_and_call_has_an_effect_or_is_named(string kind)
     {
-        var usual = Publish(kind, [], null).Files;
-        foreach (var option in Switches) Check("--" + option.Name, ["--" + option.Name, ValueOf(option)], null);
-        foreach (var (name, call) in Calls) Check(name, [], call);
+        // With accounts, each folder would differ by its secrets.
+        string[] open = kind == "compose" ? [] : ["--accounts", "false"];
+        var usual = Publish(kind, open, null).Files;
+        foreach (var option in Switches) Check("--" + option.Name, [.. open, "--" + option.Name, ValueOf(option)], null);
+        foreach (var (name, call) in Calls) Check(name, name == "WithAuthentication" ? [] : open, call);
 
         void Check(string name, string[] switches, Action<IResourceBuilder<RocketMQClusterResource>>? call)
         {
