@@ -17,19 +17,45 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
 {
     private readonly RocketMQAdmin _admin = new(connection);
 
-    /// <param name="args">The name of the command, then its options, each with a value except the last.</param>
+    /// <param name="args">A command with its options, or <c>-</c> for the requests of <c>setup.sh</c> on standard input.</param>
     public static async Task<int> RunAsync(string[] args)
+    {
+        await (args is ["-"] ? AnswerAsync() : RunAsync(Home(), args)).ConfigureAwait(false);
+        return ExitCode.Success;
+    }
+
+    /// <summary>The script's <c>ask</c> defines the form of requests and answers.</summary>
+    private static async Task AnswerAsync()
+    {
+        while (await Console.In.ReadLineAsync().ConfigureAwait(false) is { } line)
+        {
+            var request = line.Split('\t');
+            try
+            {
+                await RunAsync(request[0], request[1..]).ConfigureAwait(false);
+            }
+            catch (CommandException e)
+            {
+                Console.WriteLine(e.Message);
+            }
+
+            Console.WriteLine("end of the answer");
+        }
+    }
+
+    /// <param name="home">The RocketMQ home whose <c>conf/tools.yml</c> has the account.</param>
+    /// <param name="args">The name of the command, then its options, each with a value except the last.</param>
+    private static async Task RunAsync(string home, string[] args)
     {
         if (args.Length == 0) throw new CommandException(ExitCode.Configuration, "admin: the command is missing");
         var options = args[1..].Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[^1], StringComparer.Ordinal);
         var nameServers = NameServerList.Parse(options.GetValueOrDefault("-n") ?? Environment.GetEnvironmentVariable("NAMESRV_ADDR"));
-        var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account(), Tls = Tls() });
+        var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account(home), Tls = Tls() });
         await using (connection.ConfigureAwait(false))
         {
             try
             {
                 await new AdminCommand(connection, options).RunAsync(args[0]).ConfigureAwait(false);
-                return ExitCode.Success;
             }
             catch (RocketMQException e)
             {
@@ -39,10 +65,11 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
     }
 
     /// <summary>Apache's tool reads <c>conf/tools.yml</c> of the home that an option of its JVM names.</summary>
-    private static AclCredentials? Account()
+    private static string Home() => JavaProperty("rocketmq.home.dir") ?? Environment.GetEnvironmentVariable("ROCKETMQ_HOME") ?? "";
+
+    private static AclCredentials? Account(string home)
     {
-        var home = JavaProperty("rocketmq.home.dir");
-        var path = Path.Combine(home ?? Environment.GetEnvironmentVariable("ROCKETMQ_HOME") ?? "", "conf", ToolsFile.Name);
+        var path = Path.Combine(home, "conf", ToolsFile.Name);
         return File.Exists(path) ? ToolsFile.Parse(File.ReadAllText(path)) : null;
     }
 

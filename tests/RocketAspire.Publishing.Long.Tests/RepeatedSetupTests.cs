@@ -42,6 +42,11 @@ public sealed class RepeatedSetupTests : SetupCase
         var users = new RocketMQAdmin(connection).Users;
 
         await RunAsync(("ROCKETMQ_FORMER_NODES_KEY", "nodes-former"), ("ROCKETMQ_FORMER_NODES_SECRET", "former-secret"));
+        Assert.Equal(["-"], await File.ReadAllLinesAsync(Folder["starts"], Ct));
+        var processes = await File.ReadAllTextAsync(Folder["processes"], Ct);
+        Assert.Contains("setup.sh", processes);
+        foreach (var (_, secret) in secrets.Where(static one => one.Key != PublishedSecrets.KeyVariable))
+            Assert.DoesNotContain(secret, processes);
         foreach (var broker in server.Brokers) Assert.NotNull(await users.GetAsync(broker.Address, "nodes-former", Ct));
         await RunAsync();
         foreach (var broker in server.Brokers) Assert.Null(await users.GetAsync(broker.Address, "nodes-former", Ct));
@@ -78,6 +83,31 @@ public sealed class RepeatedSetupTests : SetupCase
             (await server.Admin.Users.GetPoliciesAsync(server.Broker.Address, "service-shop", Ct))!.Policies!
             .SelectMany(static policy => policy.Entries!)
             .Select(static one => $"{one.Resource} {string.Join(',', one.Actions!.Order())}").Order();
+    }
+
+    [Fact]
+    public async Task A_denial_without_addresses_takes_none_from_the_permission_that_it_replaces()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { Masters = 2, AclVersion = 2, Accounts = [new("nodes-test", "nodes-secret")] }, Ct);
+        await server.Admin.Users.UpdateAsync(new("nodes-test", UserType: UserInfo.Super), Ct);
+        (string, string)[] nodes = [(PublishedSecrets.KeyVariable, "nodes-test"), (PublishedSecrets.SecretVariable, "nodes-secret")];
+        await PublishAsync(server, static cluster => cluster.WithAuthentication());
+        var script = File.ReadAllLines(Folder["out/setup.sh"]);
+
+        Assert.Equal("Allow 10.0.0.0/24,10.1.0.7", await DeclareAsync("Allow 10.0.0.0/24,10.1.0.7"));
+        Assert.DoesNotContain("updateAcl", await RunAsync(nodes));
+        Assert.Equal("Deny ", await DeclareAsync("Deny"));
+
+        async Task<string> DeclareAsync(string rule)
+        {
+            File.WriteAllLines(
+                Folder["out/setup.sh"], [.. script[..^1], "user shop Normal secret-1", "allow shop Pub Topic:Wages " + rule, script[^1]]);
+            await RunAsync(nodes);
+            var acl = await server.Admin.Users.GetPoliciesAsync(server.Broker.Address, "shop", Ct);
+            var entry = acl!.Policies.Single().Entries.Single();
+            return $"{entry.Decision} {string.Join(',', entry.SourceIps)}";
+        }
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
-/// <summary>The published <c>setup.sh</c> on our own brokers, with an <c>mqadmin</c> that records its calls.</summary>
+/// <summary>The published <c>setup.sh</c> on our own brokers, with an <c>mqadmin</c> that records its starts, calls and the processes beside it.</summary>
 public abstract partial class SetupCase : IDisposable
 {
     private protected TemporaryFolder Folder { get; } = new();
@@ -30,8 +30,14 @@ public abstract partial class SetupCase : IDisposable
             cluster => declare(cluster.WithBrokerSetting("brokerClusterName", name)));
         await PointAtAsync(server);
         Directory.CreateDirectory(Folder["home/bin"]);
-        await File.WriteAllTextAsync(
-            Folder["home/bin/mqadmin"], $"echo \"$1\" >>'{Folder["calls"]}'\nexec '{OwnNodes.Server}' admin \"$@\"\n", Ct);
+        await File.WriteAllTextAsync(Folder["home/bin/mqadmin"], $"""
+            echo "$*" >>'{Folder["starts"]}'
+            while IFS= read -r line; do
+              echo "$line" | cut -f 2 >>'{Folder["calls"]}'
+              cat /proc/[0-9]*/cmdline >>'{Folder["processes"]}' 2>/dev/null
+              echo "$line"
+            done | '{OwnNodes.Server}' admin "$@"
+            """.ReplaceLineEndings("\n"), Ct);
     }
 
     private protected async Task PointAtAsync(RocketMQTestServer server)

@@ -22,7 +22,7 @@ internal abstract class DeploySite
     /// <summary>The key of the label or annotation that names the application whose cluster this is.</summary>
     public const string OwnerKey = "rocketaspire.application";
 
-    /// <summary>A first start pulls images, and the set-up starts a JVM for each change.</summary>
+    /// <summary>A first start pulls images, and the set-up waits for the nodes and their replicas.</summary>
     public static readonly TimeSpan WorkLimit = TimeSpan.FromMinutes(30);
 
     /// <summary>A site that needs longer for a question is silent.</summary>

@@ -22,7 +22,8 @@ internal static class SetupScript
         var access = topology.Brokers.Any(static broker => broker.HasUsers) ? plan.Access : null;
         var users = access?.Accounts ?? [];
         if (plan.Topics.IsEmpty && plan.ConsumerGroups.IsEmpty && access is null) return null;
-        var text = new StringBuilder(HostScripts.Read("Shared." + Name)).Append('\n');
+        var text = new StringBuilder(HostScripts.Read("Shared." + Name))
+            .Replace("# The functions of admin.sh\n", HostScripts.Read("Shared.admin.sh").Split('\n', 2)[1]).Append('\n');
         foreach (var topic in plan.Topics)
         {
             // The attribute also replaces another kind that an existing topic has.

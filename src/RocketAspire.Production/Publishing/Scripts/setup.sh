@@ -3,9 +3,12 @@
 # It reads each broker's tables, changes only what differs from a declared value, and deletes no topic or group.
 # topics.yml lists the same, but this script doesn't read it.
 # With SETUP_KEEPS_RIGHTS=yes it removes no user and no permission, because the services that run may still need them.
-# mqadmin ends with code 0 also after a failure, so each step counts the brokers that confirm it.
+# mqadmin reports a failure only in its text, so each step counts the brokers that confirm it.
 # shellcheck disable=SC2317 # A cluster may need only some of the functions.
 set -eu
+
+# The functions of admin.sh
+
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 for file in "${PREFIX:-}/etc/rocketmq/rocketmq.env" "${PREFIX:-}/etc/rocketmq/secrets.env" "$here/secrets.env"; do
   # shellcheck source=/dev/null
@@ -16,10 +19,10 @@ export ROCKETMQ_HOME
 # shellcheck source=/dev/null
 . "$here/access.sh"
 work=$(mktemp -d)
-trap 'wait; rm -rf "$work"' EXIT
-# The first process of a container would ignore these signals.
-trap 'exit 130' INT TERM
-JAVA_OPT="-XX:TieredStopAtLevel=1 -Duser.home=$work"
+trap 'stop_admin; rm -rf "$work"' EXIT
+# The first process of a container would ignore these signals, and any other would leave the secrets in its folder.
+trap 'exit 130' HUP INT PIPE TERM
+export JAVA_OPT="-XX:TieredStopAtLevel=1 -Duser.home=$work"
 # shellcheck source=/dev/null
 [ ! -r "$here/tls.sh" ] || . "$here/tls.sh"
 # After a rotation of the nodes' secret, a broker may know only the former account.
@@ -51,27 +54,18 @@ admin() {
     done
     grep -qE 'Remoting(Timeout|Connect|SendRequest)Exception' "$work/out" || return 1
     echo "a node didn't answer attempt $attempt of $2"
+    [ "$attempt" = 4 ] || sleep 5
   done
   return 1
 }
 
-# The JVM idles for 3 s after its work, so this returns at the last confirmation, or at the head of a table. At most three JVMs live.
 call() {
-  count=$1 command=$2 options=$JAVA_OPT
+  count=$1 command=$2 home=$work/$account
   shift 2
-  [ "$account" = none ] || options="$options -Drocketmq.home.dir=$work/$account"
-  [ -z "${third:-}" ] || wait "$third" 2>/dev/null || true
-  rm -f "$work/out"
-  : >"$work/out"
-  JAVA_OPT=$options sh "$ROCKETMQ_HOME/bin/mqadmin" "$command" -n "$servers" "$@" </dev/null >>"$work/out" 2>&1 &
-  third=${second:-}
-  second=${first:-}
-  first=$!
-  while ! confirmed && kill -0 "$first" 2>/dev/null; do sleep 0.1; done
-  confirmed
+  [ "$account" != none ] || home=$ROCKETMQ_HOME
+  ask "$home" "$command" -n "$servers" "$@"
+  [ "$(grep -cE ' success|^#[A-Z]|^brokerName ' "$work/out")" -ge "$count" ]
 }
-
-confirmed() { [ "$(grep -cE ' success|^#[A-Z]|^brokerName ' "$work/out")" -ge "$count" ]; }
 
 # list COMMAND: writes the table of each broker to the file COMMAND-BROKER.
 list() {
@@ -79,7 +73,6 @@ list() {
     admin 1 "$1" -b "$broker" || true
     mv "$work/out" "$work/$1-$broker"
   done
-  wait
 }
 
 # fail REASON [OUTPUT]
@@ -94,9 +87,9 @@ fail() {
 await_cluster() {
   servers=$1 clusters=$2 account=${accounts%% *} end=$(($(date +%s) + ${SETUP_SECONDS:-600}))
   shift 2
+  start_admin
   while :; do
     call 1 clusterList || true
-    wait
     awk -v clusters=" $clusters " 'index(clusters, " " $1 " ") && $3 ~ /^[0-9]+$/ { print $2, $3, $4 }' "$work/out" | sort -u >"$work/nodes"
     absent=$(for one; do
       awk -v one="$one" 'BEGIN { split(one, wanted, "=") } $1 == wanted[1] { nodes += !seen[$3]++; masters += $2 == 0 }
@@ -332,7 +325,8 @@ set_users() {
   run_steps || { plan_users && run_steps; } || fail "the users are not on all brokers"
 }
 
-# Undeclared policies that deny, or that concern neither a topic nor a group, are an operator's and stay. So do undeclared addresses.
+# Undeclared policies that deny, or that concern neither a topic nor a group, are an operator's and stay. So do undeclared addresses
+# of a permission. Those of a denial would weaken it.
 plan_policies() {
   list listAcl
   for broker in $brokers; do
@@ -359,7 +353,7 @@ plan_policies() {
           wanted[key = $1 " " resources[n]]
           agrees = key in decision && decision[key] == $4
           granted = agrees && keeps && $4 == "Allow" ? both($2, actions[key]) : $2
-          sources = $5 != "" ? $5 : from[key]
+          sources = $5 == "" && agrees && $4 == "Allow" ? from[key] : $5
           if (granted != $2) print key >>kept
           if (agrees && same(granted, actions[key]) && same(sources, from[key])) continue
           step = "updateAcl -s " $1 " -a " granted " -d " $4 (sources != "" ? " -i " sources : "")
