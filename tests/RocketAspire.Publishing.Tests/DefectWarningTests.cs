@@ -215,5 +215,5 @@ public sealed class DefectWarningTests : IDisposable
     }
 
     private bool HasRepair() => Directory.EnumerateFiles(_folder["out"], "*", SearchOption.AllDirectories)
-        .Any(static file => File.ReadAllText(file).Contains("repair_offsets", StringComparison.Ordinal));
+        .Any(static file => File.ReadAllText(file).Contains("repair_offsets() ", StringComparison.Ordinal));
 }
