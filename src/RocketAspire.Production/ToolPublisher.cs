@@ -5,6 +5,7 @@ using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production;
 
@@ -64,7 +65,7 @@ internal sealed class ToolPublisher(PublishRequest request, ClusterPlan plan, De
             from broker in usual
             from line in record.Find(broker.Name)?.Settings.Lines ?? []
             where !SetByOptions.Contains(line.Key) && !ProductionSettings.IsForLoneMaster(line.Key)
-            where Protocol.Config.BrokerConf.Find(line.Key) is not { } key || record.Release?.Reads(key) != false
+            where BrokerConf.Find(line.Key) is not { } key || record.Release?.Reads(key) != false
             where BoundSettings.ValueOf(broker.Conf, line.Key) != line.Value.TrimEnd('/')
             select line.Key;
     }

@@ -1,4 +1,5 @@
 using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.TestSupport;
@@ -124,6 +125,54 @@ public sealed class ClosedByDefaultTests : IDisposable
         Publish(Hosts);
 
         Assert.Contains("gRPC consumers get no messages", Publish(Hosts + " --image-tag 5.3.3"));
+    }
+
+    [Fact]
+    public void Authorization_without_authentication_closes_nothing()
+    {
+        var refusal = Refusal(Hosts, static cluster => cluster.WithBrokerSetting("authorizationEnabled", "true")
+            .WithBrokerSetting("initAuthenticationUser", """{"username":"admin","password":"a-secret-of-the-test"}"""));
+
+        Assert.Contains("without an account", refusal);
+    }
+
+    [Fact]
+    public void The_switch_for_all_clusters_opens_none_that_has_accounts()
+    {
+        Publish(Hosts, WithSecond);
+
+        Assert.Contains("applies to all clusters, and would open rocketmq", Refusal(Hosts + " --accounts false", WithSecond));
+        Publish(Hosts + " --RocketMQ:audit:Accounts=false", WithSecond);
+
+        Assert.Contains(PublishedSecrets.SecretVariable, FormerFolder.Open(_folder["out/rocketmq"]).Secrets.Keys);
+        Assert.DoesNotContain(PublishedSecrets.SecretVariable, FormerFolder.Open(_folder["out/audit"]).Secrets.Keys);
+
+        static void WithSecond(IResourceBuilder<RocketMQClusterResource> cluster) => cluster.ApplicationBuilder.AddRocketMQ("audit");
+    }
+
+    [Fact]
+    public void A_renamed_cluster_keeps_the_secrets_of_its_clients_or_asks_for_them()
+    {
+        Publish(Hosts);
+        var secrets = Folder.Secrets;
+        var files = Directory.GetFiles(_folder["out"], "secrets.env", SearchOption.AllDirectories);
+        var text = File.ReadAllText(files[0]);
+        foreach (var file in files) File.Delete(file);
+
+        var ofNodes = "--Parameters:messaging-nodes-secret=" + secrets[PublishedSecrets.SecretVariable];
+        var refusal = Assert.Throws<RocketMQSettingException>(() => PublishRenamed(ofNodes));
+        Assert.Contains("Parameters__messaging_administrator_secret, Parameters__messaging_application_secret", refusal.Message);
+
+        File.WriteAllText(_folder["out/secrets.env"], text);
+        PublishRenamed();
+        Assert.Equal(secrets["ROCKETMQ_APPLICATION_SECRET"], Folder.Secrets["MESSAGING_APPLICATION_SECRET"]);
+
+        void PublishRenamed(params string[] switches)
+        {
+            var builder = DistributedApplicationTestingBuilder.Create(["--publish", "hosts", "--output-path", _folder["out"], .. switches]);
+            builder.AddRocketMQ("messaging");
+            PublishCommand.Run(builder, static path => path, TextWriter.Null);
+        }
     }
 
     private static void WithShop(IResourceBuilder<RocketMQClusterResource> cluster)

@@ -123,6 +123,23 @@ public sealed class ToolPublisherTests : IDisposable
         Assert.Contains("an AppHost has published this folder", Refusal(null));
     }
 
+    [Fact]
+    public void A_takeover_neither_widens_the_shared_account_nor_deletes_that_of_an_unknown_service()
+    {
+        const string Limited = "{ name: application, permissions: [{ resource: 'Topic:Orders', actions: [Pub] }] }";
+        Publish($"accounts: [{Limited}, {{ name: service-billing }}]");
+        var refusal = Assert.Throws<RocketMQSettingException>(() => Published.To(Out, OfAppHost));
+        Assert.StartsWith("account service-billing: the AppHost has no such service", refusal.Message);
+
+        Publish($"accounts: [{Limited}]");
+        Published.To(Out, OfAppHost);
+        Published.To(Out, OfAppHost);
+
+        var rules = File.ReadLines(_folder["out/10.0.0.1/setup.sh"])
+            .Where(static line => line.StartsWith("allow '", StringComparison.Ordinal));
+        Assert.Equal(["allow 'application' 'Pub' 'Topic:Orders'"], rules);
+    }
+
     [Theory]
     [InlineData("fileReservedTime", "720", false)]
     [InlineData("maxMessageSize", "65536", false)]

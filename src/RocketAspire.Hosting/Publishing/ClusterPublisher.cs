@@ -58,9 +58,17 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
 
     /// <summary>Gives the model the accounts that the published cluster has, so that its services get theirs.</summary>
     /// <param name="request">With its folder.</param>
+    /// <exception cref="RocketMQSettingException">A setting that may be meant for another cluster would open this one.</exception>
     public PublishRequest ChooseAccounts(PublishRequest request)
     {
         var isCalled = cluster.Resource.Accounts is not null;
+        var isClosed = isCalled || (request.Former.Record is { } record && !AccountChoice.IsOpen(record));
+        if (isClosed && OpensAllClusters(request))
+        {
+            throw new RocketMQSettingException(
+                $"--accounts false: applies to all clusters, and would open {Name}; set RocketMQ:NAME:Accounts for each one that you mean");
+        }
+
         SetAccounts(AccountChoice.Generates(request, builder.Finished, isCalled));
         return request with { RunsWithAccounts = isCalled };
     }
@@ -90,6 +98,13 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
         if (plan.Access is { } access)
             plan = plan with { Access = new ListedAccounts(request, Environment.GetEnvironmentVariable).KeepFormer(access) };
         return PublishedCluster.Make(request, plan);
+    }
+
+    private bool OpensAllClusters(PublishRequest request)
+    {
+        var given = request.Given.LastOrDefault(static one => one.Name == ClusterOptions.Accounts.Name);
+        var isForAll = given?.Source is SettingSource.Switch or SettingSource.GeneralSection;
+        return request.Accounts == false && isForAll && Clusters.Count() > 1;
     }
 
     private void SetAccounts(bool isOn)

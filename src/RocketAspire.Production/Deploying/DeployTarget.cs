@@ -68,7 +68,7 @@ internal abstract class DeployTarget(DeployedCluster cluster)
         var parameters = cluster.UnknownSecrets.Select(name => cluster.SecretParameters[name]);
         throw new RocketMQSettingException(
             $"{Place} has a cluster already, and new secrets would lock its clients out; {UseFolderWith(SecretsName)}, or set "
-            + string.Join(", ", parameters));
+            + $"{string.Join(", ", parameters)}; if it runs without accounts, deploy with RocketMQ:{cluster.Name}:Accounts=false instead");
     }
 
     /// <summary>

@@ -241,7 +241,7 @@ internal sealed record PublishRequest(
     public PublishRequest StartingOver() => this with
     {
         Former = Former.WithoutRecord(),
-        Accounts = Accounts ?? (Former.Record is { } record && AccountChoice.IsOpen(record) ? false : null),
+        Accounts = Accounts ?? (Former.Record is { } record && AccountChoice.IsOpenToOthers(record) ? false : null),
         ClaimSize = ClaimSize ?? Former.Record?.Active.Last(static node => !node.IsNameServer).ClaimSize,
         ClaimClass = ClaimClass ?? Former.Record?.Active.Last().ClaimClass,
         Containers = Containers with

@@ -48,6 +48,15 @@ public sealed class DeployRepairTests : ComposeDeployCase
         await Deployment.RefusesAsync("broker-a is paused; run docker compose -p rocketmq unpause broker-a");
     }
 
+    [Fact]
+    public async Task An_empty_cluster_without_accounts_is_not_opened_to_other_machines_by_its_replacement()
+    {
+        await Deployment.DeploysAsync("--accounts=false");
+        Docker.HasMessages = false;
+
+        await Deployment.RefusesAsync("other machines would reach broker-a without an account", "--host=192.0.2.1");
+    }
+
     [Theory]
     [InlineData(false, 9976)]
     [InlineData(true, 9876)]

@@ -37,6 +37,8 @@ internal static class AccountChoice
 
     public static bool IsOpen(ClusterRecord record) => record.Active.Any(static node => node.Broker is { } broker && IsOpen(broker));
 
+    public static bool IsOpenToOthers(ClusterRecord record) => IsOpen(record) && IsReachedByOthers(record);
+
     /// <exception cref="RocketMQSettingException">The plan has generated accounts, and also sets what they determine.</exception>
     public static void CheckSettings(ClusterPlan plan)
     {
@@ -50,7 +52,9 @@ internal static class AccountChoice
     /// <returns>Null when the cluster may be published.</returns>
     public static string? Problem(Publication cluster) => WhyNotOpen(cluster.Topology, cluster.Request) ?? WhyNotOnRelease(cluster);
 
-    private static bool IsOpen(BrokerNode broker) => !broker.HasUsers && !broker.Settings.Get(BrokerConf.AclEnable);
+    /// <summary>Authorization alone checks no signature, so it believes each name that a client claims.</summary>
+    private static bool IsOpen(BrokerNode broker) =>
+        !broker.Settings.Get(AuthConf.AuthenticationEnabled) && !broker.Settings.Get(BrokerConf.AclEnable);
 
     private static bool TurnsAccountsOn(BrokerSetting setting) =>
         Switches.Any(key => key.Name == setting.Key) && bool.TryParse(setting.Value, out var isOn) && isOn;

@@ -3,7 +3,9 @@ using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Operations;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Production.Publishing.Accounts;
 
@@ -21,18 +23,25 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
     {
         var administrator = Declare(ClusterAccess.Administrator) with { IsAdministrator = true };
         var application = Declare(ClusterAccess.Application) with { UsesAll = true };
-        var own = listed.FirstOrDefault(static one => one.Name == ClusterAccess.Application);
-        if (own is not null && !Repeats(own, application)) application = Declare(own);
-        var usual = new ClusterAccess(SecretOf(AccountSecrets.Nodes), [administrator, application]);
-        return With(usual, listed);
+        return With(new(SecretOf(AccountSecrets.Nodes), [administrator, AsListed(application, listed)]), listed);
     }
 
-    /// <summary>Adds the accounts that the tool has published into the folder. Those of services come and go with the AppHost's.</summary>
-    /// <exception cref="RocketMQSettingException">The secret of one is missing.</exception>
+    /// <summary>Keeps the accounts that the tool has published into the folder. Those of services come and go with the AppHost's.</summary>
+    /// <exception cref="RocketMQSettingException">The secret of one is missing, or the set-up would delete one.</exception>
     public ClusterAccess KeepFormer(ClusterAccess access)
     {
+        // Up to 0.5.0, only AppHosts have published accounts.
+        if (request.Former.Record?.Publisher is not { } publisher) return access;
         var former = request.Former.ReadDeclarations()?.Accounts ?? [];
-        return With(access, former.Where(static one => !one.Name.StartsWith(ClusterAccess.ServicePrefix, StringComparison.Ordinal)));
+        var withoutService = former.Where(one => access.IsLeftOver(one.Name)).ToList();
+        if (publisher == Publisher.Tool && withoutService is [var first, ..])
+        {
+            throw Refusal(first.Name, "the AppHost has no such service, so the set-up would delete it; add the service, or delete the "
+                + $"account from the folder's {Publication.TopicsName}");
+        }
+
+        var accounts = access.Accounts.Select(one => one.Name == ClusterAccess.Application ? AsListed(one, former) : one);
+        return With(access with { Accounts = [.. accounts] }, former.Except(withoutService));
     }
 
     private static bool Repeats(ListedAccount listed, DeclaredAccount usual)
@@ -48,6 +57,13 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
 
     private static RocketMQSettingException Refusal(string account, string problem) => new($"account {account}: {problem}");
 
+    /// <summary>Gives the account the permissions of the list, where these differ from its usual ones.</summary>
+    private DeclaredAccount AsListed(DeclaredAccount usual, IEnumerable<ListedAccount> listed)
+    {
+        var own = listed.FirstOrDefault(one => one.Name == usual.Name);
+        return own is null || Repeats(own, usual) ? usual : WithRights(usual with { UsesAll = false }, own);
+    }
+
     private ClusterAccess With(ClusterAccess access, IEnumerable<ListedAccount> listed)
     {
         var accounts = access.Accounts.ToList();
@@ -56,7 +72,7 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
             var isKnown = access.Accounts.Any(known => known.Name == one.Name);
             // An export lists the nodes' account too.
             if (isKnown || one.Name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal)) continue;
-            var account = Declare(one);
+            var account = WithRights(Declare(one.Name), one);
             var isTaken = PublishedSecrets.IsOfNodes(account.Variable) || accounts.Exists(other => other.Variable == account.Variable);
             if (isTaken) throw Refusal(one.Name, $"another account has its secret in {account.Variable}; rename this one");
             accounts.Add(account);
@@ -67,7 +83,7 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
 
     private DeclaredAccount Declare(string name) => new(name, SecretOf(name), AccountSecrets.VariableOf(name));
 
-    private DeclaredAccount Declare(ListedAccount listed)
+    private DeclaredAccount WithRights(DeclaredAccount account, ListedAccount listed)
     {
         if (!IsPlain(listed.Name, "-_.@")) throw Refusal(listed.Name, "a published name has only letters, digits and -_.@");
         var rules = listed.Permissions ?? [];
@@ -75,7 +91,7 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
             throw Refusal(listed.Name, $"'{rule.Resource}' is not allowed; a published resource has only letters, digits and -_.%|+*:");
         try
         {
-            return Declare(listed.Name) with { IsAdministrator = listed.IsAdministrator == true, Listed = ForRelease(listed.Name, rules) };
+            return account with { IsAdministrator = listed.IsAdministrator == true, Listed = ForRelease(listed.Name, rules) };
         }
         catch (OperationException refused)
         {
@@ -87,7 +103,7 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
     {
         foreach (var rule in rules) AccountRules.Check(rule);
         if (request.Release?.HasUsers != false) return [.. rules];
-        AccountRules.Check(new Protocol.Headers.CreateAccessConfigRequestHeader { AccessKey = name });
+        AccountRules.Check(new CreateAccessConfigRequestHeader { AccessKey = name });
         return [.. rules.Select(AccountRules.AsVersion1)];
     }
 

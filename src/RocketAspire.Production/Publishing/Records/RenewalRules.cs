@@ -6,6 +6,7 @@ using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
@@ -32,7 +33,7 @@ internal static class RenewalRules
     public static string? Problem(ClusterPlan plan, PublishRequest request)
     {
         if (request.Former.Record is not { } record) return null;
-        return OfGroups(plan, request, record).Concat(OfHosts(plan, request, record)).Concat(OfSecrets(request, record))
+        return OfGroups(plan, request, record).Concat(OfHosts(plan, request, record)).Concat(OfSecrets(plan, request, record))
             .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request))
             .Concat(ReleaseChange.Problems(record, request)).Concat(OfUnknownLogs(plan, request, record))
             .FirstOrDefault();
@@ -156,14 +157,24 @@ internal static class RenewalRules
         return $"or move this name server with --node-hosts {node.Name}=ADDRESS";
     }
 
-    private static IEnumerable<string> OfSecrets(PublishRequest request, ClusterRecord record)
+    private static IEnumerable<string> OfSecrets(ClusterPlan plan, PublishRequest request, ClusterRecord record)
     {
-        var missing = record.Secrets.Intersect(request.GeneratedSecrets).Where(name => !request.Former.Secrets.ContainsKey(name)).ToList();
+        var recordedNames = record.Secrets.Distinct().ToDictionary(static name => name);
+        var missing = request.GeneratedSecrets.Where(IsLost).ToList();
         if (missing.Count == 0) yield break;
         var parameters = missing.Select(name => request.SecretParameters.GetValueOrDefault(name, "Parameters__NAME")).Distinct();
         yield return $"{PublishedSecrets.FileName(request.Target)} lacks {missing[0]}, and a new secret would lock the running programs "
             + "out; git ignores that file, so copy it from the deployed cluster, or give each secret as a parameter "
             + $"({string.Join(", ", parameters)})";
+
+        // The tool, or a cluster of another name, has recorded the secret under another variable.
+        bool IsLost(string variable)
+        {
+            var account = plan.Access?.Accounts.FirstOrDefault(one => one.Variable == variable);
+            var recorded = recordedNames.GetValueOrDefault(variable);
+            if (recorded is null && account is not null) recorded = AccountSecrets.Find(recordedNames, account.Name);
+            return recorded is not null && !request.Former.Secrets.ContainsKey(recorded);
+        }
     }
 
     /// <summary>A deployed topic stays when the plan drops it, and only a release with Lite topics delivers its unread messages.</summary>
