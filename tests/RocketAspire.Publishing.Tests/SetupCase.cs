@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
-/// <summary>The published <c>setup.sh</c> on our own brokers, with an <c>mqadmin</c> that records its starts, calls and the processes beside it.</summary>
+/// <summary>The published <c>setup.sh</c> on our own brokers, with an <c>mqadmin</c> that records calls and processes.</summary>
 public abstract partial class SetupCase : IDisposable
 {
     private protected TemporaryFolder Folder { get; } = new();
