@@ -10,7 +10,7 @@ public sealed class FurtherCasesTests
     public void No_long_sequence_of_changes_separates_a_node_from_its_data(string kind)
     {
         using var changes = new SeededChangesTests();
-        Assert.InRange(Enumerable.Range(2, 8).Sum(seed => changes.Run(kind, seed, steps: 25)), 40, 190);
+        Assert.InRange(Enumerable.Range(2, 8).Sum(seed => changes.Run(kind, seed, steps: 25)), 60, 190);
     }
 
     [Theory]

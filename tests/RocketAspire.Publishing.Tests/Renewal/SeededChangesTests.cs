@@ -59,7 +59,9 @@ public sealed class SeededChangesTests : IDisposable
             var (next, switches) = Change(random, plan, publisher);
             try
             {
-                publisher.Publish(next, switches);
+                // A new group with controllers needs a named release.
+                string[] release = next.Groups.OfType<ControllerGroup>().Any() ? [$"image-tag={before.Release ?? new(5, 5, 0)}"] : [];
+                publisher.Publish(next, [.. seed % 2 == 0 ? [PlanPublisher.AsWithoutRecord] : (string[])[], .. release, .. switches]);
             }
             catch (RocketMQSettingException)
             {
