@@ -10,8 +10,8 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Recovery;
 
 /// <summary>
-/// Carries out a <see cref="RecoveryPlan"/>. It stores nothing but a marker in each partial copy, so a second run plans anew and finds what
-/// is left.
+/// Carries out a <see cref="RecoveryPlan"/>. It stores nothing but a marker in each partial copy or unchecked repair, so a second run plans
+/// anew and finds what is left.
 /// </summary>
 /// <remarks>
 /// A second run deletes only what a recovery has copied. It doesn't resume a copy, because files that weren't flushed may have holes after
@@ -74,6 +74,7 @@ internal sealed class ClusterRecovery
             await _watch.StartAsync(node);
         }
 
+        await QueueRebuildCheck.ResumeAsync(plan, _watch, Outcome);
         foreach (var node in plan.QueueRebuilds)
         {
             var hasMaster = !plan.Rebuilds.Any(one => one.Target.Group == node.Group && one.Target.Broker!.IsMaster);

@@ -1,8 +1,11 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
+using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Stores;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Production.Recovery;
@@ -23,7 +26,9 @@ internal sealed class QueueRebuild(ClusterWatch watch, RecordedNode node, Recove
 
     public async Task RunAsync()
     {
+        await NodeStore.Of(watch.Deployment, node, isRunning: true, watch.Token).RunAsync("demand_place_beside_log");
         var late = await LateQueuesAsync();
+        var end = await EndOfRecordsAsync();
         var repeatsDelays = node.Broker!.IsMaster && late.Exists(static queue => queue.Topic == TopicNames.Schedule);
         var queues = late.Select(static queue => $"consumequeue/{queue.Topic}/{queue.Id}");
 
@@ -32,23 +37,34 @@ internal sealed class QueueRebuild(ClusterWatch watch, RecordedNode node, Recove
         await watch.StopAsync(store);
         try
         {
-            var aside = await store.RunAsync(["drop_derived", .. Timers, .. repeatsDelays ? DelayOffsets : [], .. queues]);
+            var aside = await store.RunAsync(["drop_derived", $"{end}", .. Timers, .. repeatsDelays ? DelayOffsets : [], .. queues]);
             outcome.NoteQueues(node, aside[^1]);
             await store.RunAsync("release");
             await watch.StartAsync(node);
         }
         catch
         {
-            outcome.Note($"{node.Name} may be stopped; it has its whole log, and can start with its store");
+            outcome.Note($"{node.Name} may be stopped; start it, and run this command again, which checks that it has lost nothing");
             throw;
         }
 
+        await new QueueRebuildCheck(watch, node, outcome).RunAsync();
         if (node.Broker.IsMaster) await watch.UntilAsync(node.Name, async cluster =>
         {
             // The log also has the messages of deleted topics.
             await cluster.Admin.Topics.CleanUnusedAsync(cluster[node].Address, watch.Token);
             return null;
         });
+    }
+
+    /// <summary>A slave's log can end with half a record, which its start rightly drops.</summary>
+    private async Task<long> EndOfRecordsAsync()
+    {
+        await using var cluster = await watch.LookAsync();
+        var runtime = cluster[node].Runtime;
+        var end = runtime.LogEnd ?? throw new ToolException(ToolExit.Unreachable, $"{node.Name} didn't tell where its log ends");
+        var longestRecord = 2L * node.Broker!.Settings.Get(BrokerConf.MaxMessageSize);
+        return Math.Max(runtime.DispatchedEnd ?? end, end - longestRecord);
     }
 
     private async Task<List<QueueRange>> LateQueuesAsync()

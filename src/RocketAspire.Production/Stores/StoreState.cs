@@ -40,6 +40,9 @@ internal sealed record StoreState(IReadOnlyList<ListedFile> Log, Disk Disk, IRea
     /// <summary>Whether a process has it open. A container doesn't see that of another one.</summary>
     public bool IsOpen { get; private init; }
 
+    /// <summary>Whether a repair of its queues isn't known to have lost nothing.</summary>
+    public bool IsUnchecked { get; private init; }
+
     /// <summary>The size of all but the log.</summary>
     public long OtherBytes { get; private init; }
 
@@ -63,6 +66,7 @@ internal sealed record StoreState(IReadOnlyList<ListedFile> Log, Disk Disk, IRea
             IsWhole = stage is "none" or "held" && rows.Contains("log") && rows.Contains("tables"),
             IsHeld = stage == "held",
             IsOpen = rows.Contains("open"),
+            IsUnchecked = rows.Contains("unchecked"),
             OtherBytes = rows["other"].Sum(static row => Number(row[1])) * Kilobyte,
             Queues = queues.ToLookup(static path => path[0], static path => (int)Number(path[^1])),
         };

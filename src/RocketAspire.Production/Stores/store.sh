@@ -11,6 +11,8 @@
 #   held         the store is unchanged
 #   moving RUN   the store is on its way to the folder replaced-RUN
 #   copying RUN  the store has only what that recovery has copied
+# The file "unchecked" stays until a repair of the queues is known to have lost nothing. Its line has the name of that recovery, the
+# former end of the log, and the sum of the log's last file up to there.
 set -euo pipefail
 shopt -s nullglob dotglob
 export LC_ALL=C
@@ -90,7 +92,7 @@ is_log_disk() {
 derived() {
   local entry
   entries | while read -r entry; do
-    case ${entry##*/} in config | lock | abort) continue ;; esac
+    case ${entry##*/} in config | lock | abort | unchecked) continue ;; esac
     holds_log "$entry" || echo "${entry##*/}"
   done
 }
@@ -122,6 +124,7 @@ inspect() {
     awk '{ sum += $1 } END { printf "other %.0f\n", sum }'
   [ ! -d "$store/config" ] || echo tables
   ! is_open || echo open
+  [ ! -f "$store/unchecked" ] || echo unchecked
   for name in "$store"/consumequeue/*/*; do
     [[ $name = */%LMQ%* ]] || echo "queue ${name#"$store"/consumequeue/}"
   done
@@ -186,12 +189,17 @@ movable_entries() {
 }
 
 # A broker refuses a folder inside that of its log, so a log on its own disk goes beside its folder.
-set_aside() {
+demand_place_beside_log() {
   local log
   for log in "${logs[@]}"; do
     [ -z "$(log_files "$log")" ] || [ "$(stat -c %d "$log/")" = "$(stat -c %d "$log/..")" ] ||
       fail "$log is a disk of its own, so its files can't be set aside beside it; move them to a place with enough room"
   done
+}
+
+set_aside() {
+  local log
+  demand_place_beside_log
   write_marker moving "$1"
   movable_entries | move_into "$store/replaced-$1"
   for log in "${logs[@]}"; do
@@ -332,19 +340,131 @@ replace_queues() {
   echo "$store/" | give_to_node
 }
 
-# drop_derived PATH...: sets these parts of the store aside, and prints where. Without its checkpoint, a broker that finds the file
+# log_sum END: the sum of the log's file that has the byte before END, up to that byte.
+log_sum() {
+  local log size file bytes
+  for log in "${logs[@]}"; do log_files "$log" -exec stat -c '%s %n' {} +; done | while read -r size file; do
+    bytes=$(($1 - 10#${file##*/}))
+    ((bytes <= 0 || bytes > size)) || head -c "$bytes" "$file"
+  done | cksum
+}
+
+# kept_log FOLDER RUN
+kept_log() {
+  echo "$(readlink -f "$1").replaced-$2-kept"
+}
+
+# keep_log END: a starting broker deletes all files behind a damaged record, so each file gets a second name.
+keep_log() {
+  local log file kept sum
+  for log in "${logs[@]}"; do
+    [ -d "$log" ] || continue
+    kept=$(kept_log "$log" "$run")
+    mkdir "$kept"
+    log_files "$log" | while read -r file; do ln "$file" "$kept/"; done
+    flush "$kept"
+  done
+  sum=$(log_sum "$1")
+  echo "$run $1 $sum" >"$marker.new"
+  flush "$marker.new"
+  mv "$marker.new" "$store/unchecked"
+}
+
+read_unchecked() {
+  read -r marked_run former_end former_sum <"$store/unchecked"
+}
+
+mark_aborted() {
+  touch "$store/abort"
+  echo "$store/abort" | give_to_node
+}
+
+# drop_derived END PATH...: sets these parts of the store aside, and prints where. Without its checkpoint, a broker that finds the file
 # "abort" reads its whole log at its start, so these two come first.
 drop_derived() {
   local path aside=$store/replaced-$run
   lock_store
   demand_closed
-  touch "$store/abort"
-  echo "$store/abort" | give_to_node
-  for path in checkpoint "$@"; do
+  [ ! -f "$store/unchecked" ] || fail "another recovery is repairing $store"
+  keep_log "$1"
+  mark_aborted
+  for path in checkpoint "${@:2}"; do
     [ ! -e "$store/$path" ] || echo "$store/$path" | move_into "$aside/$(dirname -- "$path")" >/dev/null
   done
   flush -f "$store"
   echo "$aside"
+}
+
+# find_cut END: prints where the former files are if the log, which now ends there, has lost a part. A master may have filled the gap.
+find_cut() {
+  local log
+  read_unchecked
+  [ "$1" -lt "$former_end" ] || [ "$(log_sum "$former_end")" != "$former_sum" ] || return 0
+  for log in "${logs[@]}"; do
+    [ ! -d "$log" ] || echo "kept $(kept_log "$log" "$marked_run")"
+  done
+}
+
+# first_entry FILE START: prints the place in a queue's file of the first entry whose message is at START of the log or later.
+# An entry has 8 bytes for that position, 4 for the size, and 8 for the tag.
+first_entry() {
+  awk -v start="x$(printf %016x "$2")" '
+    { position = "x" $2 $3 $4 $5 $6 $7 $8 $9; size = "x" $10 $11 $12 $13 }
+    NF == 21 && position >= start && size != "x00000000" && size != "x7fffffff" { print $1 + 0; exit }
+  ' < <(od -Ad -tx1 -w20 "$1")
+}
+
+# entry_at FILE PLACE
+entry_at() {
+  [ ! -f "$1" ] || od -An -tx1 -j "$2" -N 12 "$1"
+}
+
+# changed_queues START: prints the dropped queues whose first message has lost its offset. The later ones follow it in both queues.
+changed_queues() {
+  local former folder queue
+  read_unchecked
+  former=$store/replaced-$marked_run/consumequeue
+  for folder in "$former"/*/*; do
+    queue=${folder#"$former"/}
+    has_same_start "$folder" "$store/consumequeue/$queue" "$1" || echo "changed $queue"
+  done
+}
+
+# has_same_start FORMER NEW START
+has_same_start() {
+  local file place
+  for file in "$1"/*; do
+    place=$(first_entry "$file" "$3")
+    [ -n "$place" ] || continue
+    [ "$(entry_at "$file" "$place")" = "$(entry_at "$2/${file##*/}" "$place")" ] || return 1
+    break
+  done
+}
+
+# put_back_queues TOPIC/ID...: the broker reads its whole log again, and so adds the messages that these queues have got meanwhile.
+put_back_queues() {
+  local queue
+  lock_store
+  demand_closed
+  read_unchecked
+  mark_aborted
+  rm -f "$store/checkpoint"
+  for queue; do
+    rm -rf "$store/consumequeue/$queue"
+    echo "$store/replaced-$marked_run/consumequeue/$queue" | move_into "$store/consumequeue/${queue%/*}"
+    echo "$store/consumequeue/${queue%/*}" | give_to_node
+  done
+  flush -f "$store"
+}
+
+accept_repair() {
+  local log
+  lock_store
+  read_unchecked
+  for log in "${logs[@]}"; do
+    [ ! -d "$log" ] || rm -rf "$(kept_log "$log" "$marked_run")"
+  done
+  rm "$store/unchecked"
 }
 
 # end_output MARKER: kubectl can drop the output that is on its way when a command ends, so a step waits until the tool has read it.

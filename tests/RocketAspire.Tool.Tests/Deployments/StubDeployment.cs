@@ -11,7 +11,7 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
 
     public required Action<string> Restarted { get; set; }
 
-    public Action<string> Started { get; init; } = static _ => throw new InvalidOperationException("it runs");
+    public Action<string> Started { get; set; } = static _ => throw new InvalidOperationException("it runs");
 
     /// <summary>Has a folder for each node, as its prefix; null when the stores can't be reached.</summary>
     public string? Stores { get; init; }
