@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Access;
 using RocketAspire.TestSupport;

@@ -85,7 +85,7 @@ public sealed class RecoveryJourney
     {
         await site.LoseAsync(host);
         await site.InstallAsync();
-        Assert.DoesNotContain("has acknowledged alone", await user.RecoverAsync(host));
+        Assert.Matches("the lost broker-b has acknowledged alone.*it waited for its slave", await user.RecoverAsync(host));
         Assert.DoesNotContain("rebuild", await user.RecoverAsync(host));
     }
 

@@ -14,12 +14,11 @@ public sealed class SetupProcessTests : SetupCase
             (1, "setup.sh: the process of mqadmin has ended during clusterList\nno memory\n"),
             await RunWithAsync($"{before} echo no memory >&2"));
 
-    [Theory]
-    [InlineData("TERM")]
-    [InlineData("HUP")]
-    public async Task A_signal_to_the_script_ends_it_within_a_command(string signal)
+    /// <summary>A shell can't trap INT and HUP when its caller ignores them, as one in the background does.</summary>
+    [Fact]
+    public async Task A_signal_to_the_script_ends_it_within_a_command()
     {
-        var (code, _) = await RunWithAsync($"echo $$ >../pid; read -r request; kill -s {signal} $PPID; exec sleep 3600");
+        var (code, _) = await RunWithAsync("echo $$ >../pid; read -r request; kill -s TERM $PPID; exec sleep 3600");
 
         Assert.Equal(130, code);
         Assert.False(Directory.Exists("/proc/" + File.ReadAllText(Folder["pid"]).Trim()));

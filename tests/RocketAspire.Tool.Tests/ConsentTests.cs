@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
 

@@ -4,8 +4,8 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Production.Publishing.Accounts;
 
 namespace RocketAspire.Hosting.Access;
 

@@ -49,7 +49,8 @@ internal sealed class QueueRebuild(ClusterWatch watch, RecordedNode node, Recove
         }
 
         await new QueueRebuildCheck(watch, node, outcome).RunAsync();
-        if (node.Broker.IsMaster) await watch.UntilAsync(node.Name, async cluster =>
+        if (!node.Broker.IsMaster) return;
+        await watch.UntilAsync(node.Name, async cluster =>
         {
             // The log also has the messages of deleted topics.
             await cluster.Admin.Topics.CleanUnusedAsync(cluster[node].Address, watch.Token);

@@ -3,7 +3,6 @@ using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;

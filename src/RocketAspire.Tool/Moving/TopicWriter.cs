@@ -9,7 +9,6 @@ using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
-using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Moving;
 

@@ -1,4 +1,3 @@
-using RocketAspire.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;

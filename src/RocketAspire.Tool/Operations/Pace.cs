@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Operations;
 

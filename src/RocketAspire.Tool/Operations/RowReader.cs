@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations.Lag;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;

@@ -5,7 +5,6 @@ using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;

@@ -1,7 +1,6 @@
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;

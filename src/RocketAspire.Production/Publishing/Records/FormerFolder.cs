@@ -1,7 +1,6 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Production.Publishing.Records;

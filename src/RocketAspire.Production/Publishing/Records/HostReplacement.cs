@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;

@@ -3,7 +3,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 using static RocketAspire.Clusters.Settings.Yaml;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;

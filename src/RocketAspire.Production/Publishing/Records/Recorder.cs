@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Protocol.Config;

@@ -1,5 +1,4 @@
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;

@@ -1,11 +1,9 @@
 using RocketAspire.Clusters.Access;
-using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Protocol.Config;
 

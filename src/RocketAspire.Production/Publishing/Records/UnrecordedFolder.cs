@@ -4,7 +4,6 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Protocol.Config;

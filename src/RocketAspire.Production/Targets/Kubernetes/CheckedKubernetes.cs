@@ -1,5 +1,4 @@
 using RocketAspire.Production.Deploying;
-using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Kubernetes;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
