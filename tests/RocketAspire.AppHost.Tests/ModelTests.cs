@@ -21,9 +21,11 @@ public sealed class ModelTests
     [InlineData(false)]
     public async Task Only_the_forwarded_console_of_a_codespace_is_told_that_something_else_protects_it(bool isCodespace)
     {
-        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
-            ["--console=true"], TestContext.Current.CancellationToken);
+        // That assembly knows where the console is. Its own entry point would start a cluster when the builder is disposed.
+        var options = new DistributedApplicationOptions { AssemblyName = "RocketAspire.AppHost", Args = [], DisableDashboard = true };
+        var builder = DistributedApplication.CreateBuilder(options);
         builder.Configuration["CODESPACES"] = $"{isCodespace}";
+        builder.AddRocketMQ("rocketmq").WithConsole(true);
         var console = builder.Resources.Single(static resource => resource.Name == "rocketmq-console");
 
         List<object> args = [];
