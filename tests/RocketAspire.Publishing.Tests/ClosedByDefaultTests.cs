@@ -92,7 +92,8 @@ public sealed class ClosedByDefaultTests : IDisposable
         Assert.Contains("demands accounts, and broker-a, ", Refusal(Target));
         Assert.Contains("aclEnable: the cluster's generated accounts set it", Refusal(Target + " --accounts true", Own(null)));
 
-        static Action<IResourceBuilder<RocketMQClusterResource>> Own(string? node) => one => one.WithBrokerSetting("aclEnable", "true", node);
+        static Action<IResourceBuilder<RocketMQClusterResource>> Own(string? node) =>
+            one => one.WithBrokerSetting("aclEnable", "true", node);
     }
 
     [Theory]

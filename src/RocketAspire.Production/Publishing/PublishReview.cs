@@ -44,7 +44,7 @@ internal static class PublishReview
         return null;
     }
 
-    /// <summary>No release suits each group with controllers, so nobody gets the one that loses messages without naming it.</summary>
+    /// <summary>No release suits each group with controllers, and the default one loses messages. So the user must name one.</summary>
     private static string? ControllerProblem(ClusterTopology topology, PublishRequest request)
     {
         var recorded = request.Former.Record?.Nodes ?? [];

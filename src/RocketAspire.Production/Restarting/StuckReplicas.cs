@@ -29,8 +29,8 @@ internal sealed class StuckReplicas(Deployment deployment, TimeSpan limit, TimeP
     {
         var node = await SuspectAsync(cluster, faults, token);
         if (node?.Name != _suspect.Node) _suspect = (node?.Name, time.GetTimestamp());
-        var patience = ForConnection < limit / 2 ? ForConnection : limit / 2;
-        var hasLasted = time.GetElapsedTime(_suspect.Since) >= patience;
+        var longestWait = ForConnection < limit / 2 ? ForConnection : limit / 2;
+        var hasLasted = time.GetElapsedTime(_suspect.Since) >= longestWait;
         return node is not null && hasLasted && _chosen.Add(node.Name) ? node.Node : null;
     }
 

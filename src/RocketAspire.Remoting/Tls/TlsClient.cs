@@ -36,7 +36,7 @@ public sealed class TlsClient
     public static TlsClient CheckingName(string? trustCertPath) =>
         new(new(null, null, null, Authenticate: true, trustCertPath), checksName: true);
 
-    /// <summary>Accepts only a server with this very certificate, whatever host it names and whoever has signed it.</summary>
+    /// <summary>Accepts only a server with exactly this certificate. Its names and its issuer are not checked.</summary>
     /// <param name="certPath">A PEM file whose first certificate is the server's.</param>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]

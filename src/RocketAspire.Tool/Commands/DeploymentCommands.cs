@@ -64,16 +64,6 @@ internal static class DeploymentCommands
         }
     }
 
-    /// <summary>Asks the user whether to go on.</summary>
-    public static async Task<bool> ConfirmAsync(ToolHost host, string question, CancellationToken token)
-    {
-        host.Errors.Write(question + " [y/N] ");
-        await host.Errors.FlushAsync(token);
-        var answer = await Task.Run(host.ReadLine, token).WaitAsync(token);
-        if (answer is null) host.Errors.WriteLine();
-        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
-    }
-
     public static Command Restart(ToolHost host, ConnectionOptions connection)
     {
         var (folder, shared) = (Folder(), new RestartOptions());

@@ -132,7 +132,7 @@ internal sealed class DrillCommand
         var group = leader.Node.Group;
         var question = $"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
             + "master, sends of your services to it fail. Continue?";
-        if (await DeploymentCommands.ConfirmAsync(_host, question, token)) return;
+        if (await _host.ConfirmAsync(question, token)) return;
         throw NotMeasured("no node was stopped; answer y, or pass --yes");
     }
 

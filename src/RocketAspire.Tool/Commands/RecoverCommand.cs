@@ -55,7 +55,7 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
         var plan = await PlanAsync(deployment, options, targets, token);
         if (line.GetValue(_dryRun)) return ToolExit.Success;
-        var isConfirmed = line.GetValue(_yes) || await DeploymentCommands.ConfirmAsync(host, "Continue?", token);
+        var isConfirmed = line.GetValue(_yes) || await host.ConfirmAsync("Continue?", token);
         if (!isConfirmed) throw new ToolException(ToolExit.Failed, "nothing was changed; answer y, or pass --yes");
 
         var recovery = new ClusterRecovery(deployment, options, settings, Say, token);

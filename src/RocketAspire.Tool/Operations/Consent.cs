@@ -22,7 +22,7 @@ internal static class Consent
     {
         if (preview.Loss.IsNone) return;
         var loss = $"consumers of {call.Session.Name} would lose {preview.Loss}";
-        // A pipe may hold the command's own input, and nobody would read the question.
+        // A pipe may hold the command's own input, so it can't answer a question.
         var mayAsk = host.IsTerminal && !host.IsInputRedirected;
         if (mayAsk && await host.ConfirmAsync($"{preview.Headline}\nThe {loss}. Continue?".ReplaceLineEndings(), call.Token)) return;
         throw new ToolException(ToolExit.Failed, $"nothing was changed, because {loss}; look with --dry-run, or accept that with --yes");

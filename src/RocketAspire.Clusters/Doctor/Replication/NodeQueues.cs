@@ -11,7 +11,7 @@ internal sealed record NodeQueues(ReplicaNode Node, IReadOnlyDictionary<string, 
 {
     public IEnumerable<QueueRange> All => Topics.Values.SelectMany(static queues => queues.Values);
 
-    /// <summary>Whether a broker keeps delays, timers, transactions or pops in the topic. Nobody deletes such a topic.</summary>
+    /// <summary>Whether a broker keeps delays, timers, transactions or pops in the topic. Such a topic is never deleted.</summary>
     public static bool HoldsOpenWork(string topic) =>
         topic is TopicNames.Schedule or TopicNames.Timer or TopicNames.TransHalf or TopicNames.TransOpHalf or TopicNames.TransCheckMaxTime
         || topic.StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal);

@@ -117,7 +117,8 @@ internal sealed class CheckedKubernetes(
         var template = current["status", "updateRevision"];
         if (!template.Exists) return;
         var outdated = $"{KubernetesDriver.OfCluster},{PodParts.ComponentLabel}={set.Name},controller-revision-hash!={template.Text}";
-        await Driver.Patient.DemandAsync("delete", "pods", "-l", outdated, "--field-selector", "status.phase=Pending").ConfigureAwait(false);
+        await Driver.Patient.DemandAsync("delete", "pods", "-l", outdated, "--field-selector", "status.phase=Pending")
+            .ConfigureAwait(false);
     }
 
     /// <summary>After refusals by a quota, the controller pauses for up to 16 minutes, unless the set changes.</summary>
