@@ -10,6 +10,9 @@ internal sealed record BrokerUser(UserInfo Info, IReadOnlyList<PolicyEntryInfo> 
 
     public bool IsDisabled => Is(Info.UserStatus, UserInfo.Disable);
 
+    /// <returns>Null when the broker hides it.</returns>
+    public static string? SecretOf(UserInfo user) => string.IsNullOrEmpty(user.Password?.Trim('*')) ? null : user.Password;
+
     public static async Task<IReadOnlyList<BrokerUser>> ListAsync(OperationContext call, string broker)
     {
         var users = await call.Admin.Users.ListAsync(broker, cancellationToken: call.Token).ConfigureAwait(false);

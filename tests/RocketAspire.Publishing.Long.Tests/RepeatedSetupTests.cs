@@ -77,12 +77,16 @@ public sealed class RepeatedSetupTests : SetupCase
         Assert.Equal(["Topic:Orders Sub"], await RightsAsync());
         Assert.Null(await server.Admin.Users.GetAsync(server.Broker.Address, "service-old", Ct));
 
+        Declare("user service-shop Normal secret-2");
+        await RunAsync(nodes);
+        Assert.Empty(await RightsAsync());
+
         void Declare(params string[] lines) => File.WriteAllLines(Folder["out/setup.sh"], [.. script[..^1], .. lines, script[^1]]);
 
         async Task<IEnumerable<string>> RightsAsync() =>
-            (await server.Admin.Users.GetPoliciesAsync(server.Broker.Address, "service-shop", Ct))!.Policies!
-            .SelectMany(static policy => policy.Entries!)
-            .Select(static one => $"{one.Resource} {string.Join(',', one.Actions!.Order())}").Order();
+            (await server.Admin.Users.GetPoliciesAsync(server.Broker.Address, "service-shop", Ct))?.Policies
+            .SelectMany(static policy => policy.Entries)
+            .Select(static one => $"{one.Resource} {string.Join(',', one.Actions.Order())}").Order().ToList() ?? [];
     }
 
     [Fact]

@@ -91,6 +91,7 @@ public sealed class ClosedByDefaultTests : IDisposable
 
         Assert.Contains("demands accounts, and broker-a, ", Refusal(Target));
         Assert.Contains("aclEnable: the cluster's generated accounts set it", Refusal(Target + " --accounts true", Own(null)));
+        Assert.Contains("gives administrator, application the secrets of this folder", Publish(Target + " --accounts true"));
 
         static Action<IResourceBuilder<RocketMQClusterResource>> Own(string? node) =>
             one => one.WithBrokerSetting("aclEnable", "true", node);

@@ -55,6 +55,18 @@ public sealed class ToolPublisherTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_set_up_of_an_AppHost_deletes_accounts_with_the_name_of_a_service()
+    {
+        Publish("accounts: [{ name: service-billing }]");
+
+        Assert.Contains("the brokers keep it until you run rocketmq account delete service-billing", Publish("accounts: []"));
+        Assert.EndsWith("set_up 'nodes-'\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+
+        Published.To(Out, OfAppHost);
+        Assert.EndsWith("set_up 'nodes-|service-'\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+    }
+
+    [Fact]
     public void An_early_release_gets_the_permissions_in_its_file()
     {
         Publish(Declarations, "image-tag=4.9.8");

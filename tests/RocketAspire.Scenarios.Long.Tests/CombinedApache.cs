@@ -7,6 +7,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Scenarios.Tests.Combinations;
 using RocketAspire.Scenarios.Tests.Harness;
@@ -59,7 +60,7 @@ internal sealed class CombinedApache(Combination combination, string distributio
 
         await WaitAsync(Topology with { Access = null }, connection, account);
         var script = Path.Combine(Folder, SetupScript.Name);
-        await File.WriteAllTextAsync(script, SetupScript.Of(_combination.Plan(), Topology, _combination.UsesProxy), Ct);
+        await File.WriteAllTextAsync(script, SetupScript.Of(_combination.Plan(), Topology, _combination.UsesProxy, Publisher.AppHost), Ct);
         await File.WriteAllTextAsync(Path.Combine(Folder, Publication.AccessScript), Publication.AccessText, Ct);
         var start = new ProcessStartInfo("sh", [script]);
         start.Environment["ROCKETMQ_HOME"] = distribution;

@@ -84,14 +84,6 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
         return [.. settings.Where(static one => ControllerRules.AddressOf(one) is not null)];
     }
 
-    private async Task<ReplicaNode> ReadAsync(string node, CancellationToken token)
-    {
-        var address = nodes.Addresses[node];
-        var setup = await BrokerSetup.ReadAsync(connection, address, token).ConfigureAwait(false);
-        var runtime = await BrokerRuntime.ReadAsync(connection, address, token).ConfigureAwait(false);
-        return new(new(node, address[..address.LastIndexOf(':')], PropertiesFile.From(setup.Settings)), address, address, runtime)
-        {
-            IsRepaired = OffsetsRepairState.IsAppliedIn(setup.Settings),
-        };
-    }
+    private Task<ReplicaNode> ReadAsync(string node, CancellationToken token) =>
+        ReplicaNode.ReadAsync(node, nodes.Addresses[node], connection, token);
 }

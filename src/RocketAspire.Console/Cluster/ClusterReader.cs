@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Health;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -249,7 +250,15 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             _ => $"{node.Group}-s{node.Id}",
         };
         var shared = own == node.Address ? null : node.Address;
-        return node with { Elects = isDLedger, IsElected = isElected, KnownName = name, Address = own, SharedAddress = shared };
+        return node with
+        {
+            Elects = isDLedger,
+            IsElected = isElected,
+            KnownName = name,
+            Address = own,
+            SharedAddress = shared,
+            DiskSettings = settings.IntersectBy(DiskRule.Keys, static line => line.Key).ToDictionary(),
+        };
     }
 
     private async Task<ClusterSnapshot> ReadProducersAsync(ClusterSnapshot now, List<string> gaps, CancellationToken cancellationToken)

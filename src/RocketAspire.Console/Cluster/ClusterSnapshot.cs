@@ -88,6 +88,9 @@ public sealed record BrokerState
     /// <summary>The broker's runtime information under Apache's keys; empty without an answer.</summary>
     public IReadOnlyDictionary<string, string> Runtime { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The settings that <see cref="DiskRule"/> reads.</summary>
+    internal IReadOnlyDictionary<string, string> DiskSettings { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Why a broker that runs has not reported its runtime information; else null.</summary>
     public string? RuntimeProblem { get; init; }
 

@@ -163,7 +163,7 @@ public static class StatusCheck
                 )
             );
         }
-        else if (DiskRule.Of(node.Runtime, setting: static _ => null).State != DiskState.Sound)
+        else if (DiskRule.Of(node.Runtime, node.DiskSettings.GetValueOrDefault).State != DiskState.Sound)
         {
             findings.Add(
                 new(

@@ -25,7 +25,7 @@ internal sealed class Publication
         Secrets = new(plan, topology, fileOf);
         Secrets.AddFormerAccount(request.Former.Secrets);
         Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
-        Setup = SetupScript.Of(plan, topology, HasProxy);
+        Setup = SetupScript.Of(plan, topology, HasProxy, request.Publisher);
         Rules = PublishedSecrets.RulesOf(topology);
         var replaced = request.Former.Record?.ReplacedHosts.Where(pair => !request.Hosts.Contains(pair.Key)) ?? [];
         Record = new Recorder(this).Make() with { ReplacedHosts = replaced.ToDictionary() };

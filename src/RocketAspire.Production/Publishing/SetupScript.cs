@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Hosts;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
@@ -17,7 +19,7 @@ internal static class SetupScript
     private const string GroupOfProxies = "CID_DefaultHeartBeatSyncerTopic";
 
     /// <returns>Null when the plan declares nothing.</returns>
-    public static string? Of(ClusterPlan plan, ClusterTopology topology, bool hasProxy)
+    public static string? Of(ClusterPlan plan, ClusterTopology topology, bool hasProxy, Publisher publisher)
     {
         var access = topology.Brokers.Any(static broker => broker.HasUsers) ? plan.Access : null;
         var users = access?.Accounts ?? [];
@@ -48,12 +50,16 @@ internal static class SetupScript
         var clusters = topology.Brokers.Select(static broker => broker.Settings.Get(BrokerConf.BrokerClusterName)).Distinct();
         var groups = topology.Brokers.CountBy(static broker => broker.BrokerName).Select(static group => $"{group.Key}={group.Value}");
         Call("await_cluster", [topology.NameServerList, string.Join(' ', clusters), .. groups]);
-        Call("set_up", access is null ? [] : ["users"]);
+        Call("set_up", access is null ? [] : [GeneratedNames(publisher)]);
         return text.ToString();
 
         void Call(string function, params object?[] arguments) => text.Append(function)
             .AppendJoin("", arguments.Select(static one => $" '{Escaped(one)}'")).Append('\n');
     }
+
+    /// <summary>The tool has no services, so an account with such a name is the user's own.</summary>
+    private static string GeneratedNames(Publisher publisher) =>
+        publisher == Publisher.Tool ? ClusterAccess.NodesPrefix : $"{ClusterAccess.NodesPrefix}|{ClusterAccess.ServicePrefix}";
 
     private static (string Actions, string? Decision, string From) KindOf(PolicyEntryInfo rule) =>
         (string.Join(',', rule.Actions), rule.Decision, string.Join(',', rule.SourceIps));

@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Protocol.Config;
 
@@ -35,6 +36,10 @@ internal static class StartGuard
 
     /// <summary>Prints the verdict in a broker's container, and fails when there is none.</summary>
     public static string[] VerdictCommand => ["sh", "-c", "cat ~/start-verdict"];
+
+    /// <summary>Prints the start script in a broker's container, which carries or mounts it.</summary>
+    public static string[] ScriptCommand =>
+        ["sh", "-c", $"cd {CarriedFiles.Folder} 2>/dev/null || cd {ContainerFiles.ConfigFolder}; cat {ContainerFiles.RunScript}"];
 
     /// <summary>The text of a node's settings file.</summary>
     public static string SettingsOf(NodeFile node, ClusterTopology topology) => node.Conf.Write() + CommentsOf(node.Name, topology);

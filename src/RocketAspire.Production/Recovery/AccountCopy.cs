@@ -38,7 +38,7 @@ internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, Ca
         {
             var user = await _admin.Users.GetAsync(source.Address, name, token);
             var policies = await _admin.Users.GetPoliciesAsync(source.Address, name, token);
-            if (string.IsNullOrEmpty(user?.Password?.Trim('*')))
+            if (user is null || BrokerUser.SecretOf(user) is null)
             {
                 failures.Add($"{source.Name} doesn't tell the secret of {name}; --set-aside {target.Name} copies its files instead");
                 continue;

@@ -214,7 +214,6 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             why ??= await AwaitNewLeaderAsync(cluster, group, token);
         });
         if (why is not null) successors.DemandAll(name);
-        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {successors.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
         return why is null;
     }

@@ -127,7 +127,6 @@ internal sealed class RollingRestart
         {
             await _routes.WhyNotReopenedAsync(cluster, except: null, token);
             await _deployment.PrepareAsync(token);
-            NoteUnrepaired(await _deployment.FindMissingGuardsAsync(token));
             CheckNodes(cluster);
             await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
             await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
@@ -325,7 +324,20 @@ internal sealed class RollingRestart
         if (partial.WhyUnknown is not null) return Look.Blocked(partial.WhyUnknown);
         NoteUnrepaired(partial.Faults.Select(static fault => fault.Finding));
         NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, _deployment)).OfType<DoctorFinding>());
+        NoteUnrepaired(await new NodeFileChecks(cluster, _deployment, token).RunAsync());
+        NoteUnrepaired(await MissingAccountsAsync(cluster, token));
         return Look.Ready(null);
+    }
+
+    /// <summary>A node that this run has started may be new, and gets its accounts from the set-up that follows.</summary>
+    private async Task<IEnumerable<DoctorFinding>> MissingAccountsAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var closed = cluster.ReplicaGroups.Where(static group => !group.Copies.Append(group.Leader).Any(static one => one.AwaitsAccounts));
+        var ofGroups = await Task.WhenAll(closed.Select(new AccountCheck(cluster.Connection, token).RunAsync));
+        var byAge = ofGroups.SelectMany(static faults => faults)
+            .ToLookup(fault => _started.Exists(node => fault.Suspects.Contains(node.Name)), static fault => fault.Finding);
+        foreach (var finding in byAge[true]) _say($"{finding.Message}; run setup.sh next");
+        return byAge[false];
     }
 
     /// <summary>The line of a kept leader may name a finding already.</summary>

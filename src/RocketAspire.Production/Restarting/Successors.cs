@@ -43,10 +43,10 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
 
     private static async Task<Successors> WithAccountsAsync(ReplicaGroup group, RocketMQConnection connection, CancellationToken token)
     {
-        var nodes = await NodeAccounts.OfAsync(group, connection, token);
-        // A leader that still runs without accounts answers with an error.
-        if (nodes is not [{ Failure: not RocketMQResponseException } leader, .. var followers]) return new(group.Copies);
-        if (Array.Find(nodes, static node => node is { Failure: not null, RefusesAccount: false }) is { } silent)
+        if (group.Leader.AwaitsAccounts) return new(group.Copies);
+        if (await NodeAccounts.OfAsync(group, connection, token) is not [var leader, .. var followers]) return new(group.Copies);
+        var compared = followers.Where(static one => !one.RefusesAccount).Prepend(leader);
+        if (compared.FirstOrDefault(static one => one.Failure is not null) is { } silent)
             return new([]) { WhyUnknown = $"{silent.Node.Name} doesn't tell its accounts: {silent.Failure!.Message}" };
 
         return new([.. followers.Where(one => WhyNot(one, leader) is null).Select(static one => one.Node)])

@@ -37,8 +37,12 @@ internal sealed record RunningNode(RecordedNode Node, string Address, string Fol
     public bool IsOutdated => Node.Revision is not null && Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name) != Node.Revision;
 
     /// <summary>A broker as the replication checks see it.</summary>
-    public ReplicaNode Replica =>
-        new(Node.Broker!, Address, Registered, Runtime) { Folder = Folder, IsRepaired = OffsetsRepairState.IsAppliedIn(Settings) };
+    public ReplicaNode Replica => new(Node.Broker!, Address, Registered, Runtime)
+    {
+        Folder = Folder,
+        IsRepaired = OffsetsRepairState.IsAppliedIn(Settings),
+        AwaitsAccounts = RunsWithOther(AuthConf.AuthenticationEnabled.Name) || RunsWithOther(BrokerConf.AclEnable.Name),
+    };
 
     /// <summary>Whether a majority answers, as an election needs it.</summary>
     public static bool MostAnswer(IEnumerable<RunningNode> nodes) => nodes.Sum(static one => one.Failure is null ? 1 : -1) > 0;

@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
@@ -19,6 +18,9 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     public FormerFolder Folder => folder;
 
     public ClusterRecord Record => folder.Record!;
+
+    /// <summary>Prints the script with which a broker starts. No revision shows which one it has.</summary>
+    public virtual string[] StartScriptCommand => StartGuard.ScriptCommand;
 
     /// <param name="command">Replaces the usual program; null: ssh, docker compose or kubectl.</param>
     /// <param name="limit">How long one call of that program may take.</param>
@@ -58,9 +60,9 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <exception cref="ToolException">They would not start.</exception>
     public virtual Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token) => PrepareAsync(token);
 
-    /// <summary>A failure for each host of brokers whose scripts may lack the <see cref="StartGuard"/>. No revision shows that.</summary>
-    public virtual Task<IEnumerable<DoctorFinding>> FindMissingGuardsAsync(CancellationToken token) =>
-        Task.FromResult<IEnumerable<DoctorFinding>>([]);
+    /// <summary>Runs a command on a broker's host, or in its running container.</summary>
+    /// <param name="command">On a host, each word must be plain, because ssh joins them for a shell.</param>
+    public abstract Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token);
 
     /// <param name="isRunning">Whether the node answers, and goes on running while the shell is used.</param>
     public abstract StoreShell ShellOf(RecordedNode node, bool isRunning);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
@@ -14,6 +13,8 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
 {
     /// <summary>Without <c>BatchMode</c>, ssh would wait for a password while a node is stopped.</summary>
     public const string Ssh = "ssh -o BatchMode=yes -o ConnectTimeout=30 root@{host}";
+
+    public override string[] StartScriptCommand => ["cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh"];
 
     /// <summary>Whether <c>start.sh</c> has found the node running outside of its unit, where <c>stop.sh</c> doesn't reach it.</summary>
     public static bool IsStartedByHand(ToolException failure) =>
@@ -33,13 +34,8 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token);
     }
 
-    /// <summary>An adopted node has no published scripts yet.</summary>
-    public override async Task<IEnumerable<DoctorFinding>> FindMissingGuardsAsync(CancellationToken token)
-    {
-        var brokers = Record.Active.Where(static node => node is { IsNameServer: false, Revision: not null });
-        var findings = await Task.WhenAll(brokers.Select(static node => node.Host).Distinct().Select(host => CheckGuardAsync(host, token)));
-        return findings.OfType<DoctorFinding>();
-    }
+    public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token) =>
+        On(broker.Host, program.With("env").With(command) with { Token = token }).AskAsync();
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
         new(On(node.Host, program.With("env", "bash", "-s")), node.Host) { Prefix = On(node.Host, prefix ?? "") };
@@ -68,23 +64,6 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
     private static string On(string host, string word) => word.Replace("{host}", host, StringComparison.Ordinal);
 
     private static OuterProgram On(string host, OuterProgram call) => call with { Words = [.. call.Words.Select(word => On(host, word))] };
-
-    /// <returns>Null when the host's start script has the guard.</returns>
-    private async Task<DoctorFinding?> CheckGuardAsync(string host, CancellationToken token)
-    {
-        const string Check = "scripts";
-        var reader = program.With("env", "cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh") with { Token = token };
-        var script = await On(host, reader).AskAsync();
-        if (!script.IsGood)
-        {
-            return DoctorFinding.Fail(Check, $"it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}",
-                "pass the command that reaches the host with --with, and the PREFIX of its install.sh with --prefix; or run install.sh");
-        }
-
-        if (script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) return null;
-        return DoctorFinding.Fail(Check, $"{host} has old start scripts, which let a broker start with an empty store",
-            "publish with this version, copy the host's folder there, and run install.sh");
-    }
 
     private Task RunAsync(string host, string step, string node, string revision, CancellationToken token) =>
         RunScriptAsync(host, "restart.sh", [step, node, revision], token);

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
@@ -62,10 +63,19 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, D
         // ACL 1.0 has its accounts in a file, which is a part of a node's revision.
         var hasUsers = deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true);
         var missing = await compare(_call with { Admin = admin, Reader = admin }, path, hasUsers ? file : file with { Accounts = null });
+        if (hasUsers) missing.AddRange(await OutdatedAccessAsync(file.Accounts ?? []));
         return missing.Count > 0
             ? DoctorFinding.Fail("declarations", $"missing or different: {string.Join(", ", missing)}",
                 $"run the set-up; rocketmq diff {path} has the details")
             : DoctorFinding.Ok("declarations", $"each master has what {Publication.TopicsName} declares");
+    }
+
+    private async Task<IEnumerable<string>> OutdatedAccessAsync(IReadOnlyList<ListedAccount> declared)
+    {
+        if (declared.Count == 0) return [];
+        var brokers = cluster.Nodes.Where(static one => one is { Failure: null, Node.IsNameServer: false });
+        var ofBrokers = await Task.WhenAll(brokers.Select(broker => BrokerUser.ListAsync(_call, broker.Address)));
+        return ofBrokers.SelectMany(users => UserChecks.Outdated(declared, deployment.Folder.Secrets, users)).Distinct();
     }
 
     private async Task<DoctorFinding?> MessageAsync(IGrouping<string, RunningNode> group)

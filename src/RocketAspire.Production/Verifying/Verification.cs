@@ -24,7 +24,7 @@ internal sealed class Verification(Deployment deployment, RocketMQClientOptions 
         foreach (var report in await Task.WhenAll(reports)) findings.AddRange(report.StrictFindings);
         findings.AddRange(await new RecordChecks(cluster, deployment.Record, token).RunAsync());
         findings.AddRange(BrokerChecks.Of(cluster, deployment));
-        findings.AddRange(await deployment.FindMissingGuardsAsync(token));
+        findings.AddRange(await new NodeFileChecks(cluster, deployment, token).RunAsync());
         if (cluster.NameServers.Any()) findings.AddRange(await new UseChecks(cluster, deployment, declarations, token).RunAsync());
         return findings;
     }

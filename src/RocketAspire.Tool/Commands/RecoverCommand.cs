@@ -67,7 +67,9 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         catch (Exception e) when (token.IsCancellationRequested || FailureText.Of(e) is not null)
         {
             var failure = token.IsCancellationRequested ? new(ToolExit.Interrupted, "interrupted") : FailureText.Of(e)!;
-            throw new ToolException(failure.ExitCode, $"{failure.Message.TrimEnd('.')}; to continue, run the command again", e);
+            var earlier = recovery.Outcome.Failures.Where(one => !failure.Message.Contains(one, StringComparison.Ordinal));
+            var all = string.Join("; ", earlier.Append(failure.Message.TrimEnd('.')));
+            throw new ToolException(failure.ExitCode, $"{all}; to continue, run the command again", e);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
+using RocketAspire.Production.Restarting;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;
 
@@ -92,7 +93,10 @@ internal static class ReplicaOperations
             : !led.Replicas.InSync.Contains(next) && !await ElectsUncleanAsync(call, led)
                 ? $"of {next.BrokerName} lacks acknowledged messages"
             : null;
-        return problem is null ? (led, next) : throw new ToolException(ToolExit.Failed, $"replica {next.BrokerId} {problem}; {See}");
+        if (problem is not null) throw new ToolException(ToolExit.Failed, $"replica {next.BrokerId} {problem}; {See}");
+        // Controllers that elect a replica out of sync have been told to accept a loss.
+        if (led.Replicas.InSync.Contains(next)) await SuccessorCheck.DemandAsync(call, led.Replicas, next);
+        return (led, next);
     }
 
     private static async Task<bool> ElectsUncleanAsync(OperationCall call, LedGroup led) =>

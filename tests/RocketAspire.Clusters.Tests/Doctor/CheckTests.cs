@@ -181,27 +181,27 @@ public sealed class CheckTests
         );
         Fails(
             "store",
-            "the disk of broker-a is 99 % full: from 99 % on it stores nothing",
+            "the disk of broker-a is 99 % full: from 90 % on it stores nothing",
             facts.With("broker-a", b => b with { Runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = "0.99" } })
         );
-        Fails("store", "the disk of broker-a is 91 % full: from 90 % on it stores nothing", facts.With("broker-a", b => b with
+        Fails("store", "the disk of broker-a is 81 % full: from 80 % on it stores nothing", facts.With("broker-a", b => b with
         {
-            Runtime =
-                        new Dictionary<string, string>
-                        {
-                            ["commitLogDiskRatio"] = "0.91",
-                        },
-            InForce = SoundFacts.Set(b.InForce!, "diskSpaceWarningLevelRatio", "90")
+            Runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = "0.81" },
+            InForce = SoundFacts.Set(b.InForce!, "diskSpaceWarningLevelRatio", "80")
         }), also: "settings");
     }
 
     [Theory]
-    [InlineData("0.84", "85", null)]
-    [InlineData("0.85", "85", DoctorSeverity.Fail)]
-    [InlineData("0.85", "98", DoctorSeverity.Warn)]
-    public void A_disk_alarms_from_85_percent_on_and_fails_where_its_broker_deletes_early(string used, string limit, DoctorSeverity? wanted)
+    [InlineData("0.84", "85", false, null)]
+    [InlineData("0.85", "85", false, DoctorSeverity.Fail)]
+    [InlineData("0.70", "70", false, DoctorSeverity.Fail)]
+    [InlineData("0.85", "98", false, DoctorSeverity.Fail)]
+    [InlineData("0.85", "98", true, DoctorSeverity.Warn)]
+    public void A_disk_alarms_from_85_percent_on_and_fails_where_its_broker_deletes_early(
+        string used, string limit, bool isEngine, DoctorSeverity? wanted)
     {
         var runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = used };
+        if (isEngine) runtime["resetsSingleQueues"] = "true";
 
         var finding = StoreCheck.OfDisk("broker-a", runtime, key => key == "diskSpaceCleanForciblyRatio" ? limit : null);
 

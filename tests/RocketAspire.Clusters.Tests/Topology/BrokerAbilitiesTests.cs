@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Topology;
@@ -97,7 +98,8 @@ public sealed class BrokerAbilitiesTests
         {
             ConsumerGroups = [new("gateways") { MayConsume = false, MaxRetries = 3, Attributes = Pairs("lite.bind.topic", "Chats") }],
         };
-        var script = SetupScript.Of(plan, TopologyPlanner.Place(plan, Apache("5.5.0"), out _)!, hasProxy: false)!.Split('\n');
+        var topology = TopologyPlanner.Place(plan, Apache("5.5.0"), out _)!;
+        var script = SetupScript.Of(plan, topology, hasProxy: false, Publisher.AppHost)!.Split('\n');
         Assert.Contains("topic 'Chats' '' '4' '4' '+message.type=LITE' '+queue.type=SimpleCQ'", script);
         Assert.Contains("group 'gateways' '' '3' 'false' '+lite.bind.topic=Chats'", script);
     }

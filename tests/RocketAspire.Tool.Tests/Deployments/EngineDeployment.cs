@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
@@ -83,6 +85,9 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
         token.ThrowIfCancellationRequested();
         await StartAsync(node, token);
     }
+
+    public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token) =>
+        Task.FromResult(new ProgramAnswer(0, StartGuard.Function, ""));
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new ToolException(ToolExit.Failed, "no shell");
 

@@ -6,6 +6,7 @@ using RocketAspire.Production.Recovery;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Commands;
 
@@ -181,13 +182,13 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_refusal_of_the_command_s_account_fails_a_node_unless_all_nodes_refuse()
+    public async Task A_refusal_of_the_command_s_account_fails_verify()
     {
-        First.ListsUsers = false;
+        First.UsersAnswer = ResponseCode.NoPermission;
         await AssertNeedsRebuildAsync("broker-a-n1", "refuses this command's account");
 
-        Leader.ListsUsers = Second.ListsUsers = false;
-        Assert.Equal(DoctorSeverity.Warn, Assert.Single((await ReportAsync()).StrictFindings).Severity);
+        Leader.UsersAnswer = Second.UsersAnswer = ResponseCode.NoPermission;
+        Assert.Equal(DoctorSeverity.Fail, Assert.Single((await ReportAsync()).StrictFindings).Severity);
     }
 
     [Fact]
@@ -259,14 +260,26 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_accounts()
+    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_accounts_and_fails_for_the_other()
     {
         Leader.Users.Add("billing");
         Second.Users.Add("billing");
 
-        await RestartLeaderAsync();
+        var failure = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
         Assert.Equal("broker-a-n2", _nodes.Leaders["broker-a"]);
+        Assert.StartsWith("0 started, 1 restarted, but broker-a-n1 lacks 1 account (billing)", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_leader_that_is_too_busy_to_list_its_accounts_keeps_running()
+    {
+        Leader.UsersAnswer = ResponseCode.SystemBusy;
+
+        var stop = await Assert.ThrowsAsync<ToolException>(() => RestartAsync(TimeSpan.Zero, "broker-a-n0"));
+
+        Assert.Contains("broker-a-n0 doesn't tell its accounts", stop.Message, StringComparison.Ordinal);
+        Assert.Empty(_deployment.Order);
     }
 
     [Theory]
@@ -286,9 +299,11 @@ public sealed class FullCopyTests : IAsyncLifetime
 
     private Task<string> RestartLeaderAsync() => RestartAsync("broker-a-n0");
 
-    private Task<string> RestartAsync(params string[] named)
+    private Task<string> RestartAsync(params string[] named) => RestartAsync(Eventually.Limit, named);
+
+    private Task<string> RestartAsync(TimeSpan limit, params string[] named)
     {
-        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), static _ => { });
+        var restart = new RollingRestart(_deployment, Options, new(limit), static _ => { });
         restart.Named.AddRange(named);
         return DeploymentCommands.RestartAsync(restart, Token);
     }

@@ -5,6 +5,7 @@ using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -124,6 +125,47 @@ public sealed class HandoverTests : IAsyncLifetime
 
         Assert.Equal((code, steps), (run.ExitCode, Steps));
         Assert.Contains(text, run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Controller_elect_refuses_a_replica_in_sync_that_lacks_the_start_of_the_log()
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        foreach (var store in _nodes.Stores.Values) store.StoredAtMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        _nodes.Stores["broker-a-n1"].LogStart = 20;
+
+        (await ElectAsync()).Failed(1, "the master stays, because replica 2 lacks the start of the log");
+
+        Assert.Equal("", Steps);
+    }
+
+    [Fact]
+    public async Task Controller_elect_refuses_a_replica_that_lacks_an_account()
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.Changed[(_master, "authenticationEnabled")] = "true";
+        _nodes.Stores[_master].Users.Add("billing");
+
+        (await ElectAsync()).Failed(1, "the master stays, because replica 2 lacks 1 account (billing)");
+
+        Assert.Equal("", Steps);
+    }
+
+    [Fact]
+    public async Task Controller_elect_waits_until_the_replica_has_read_its_timers()
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        var (store, unread) = (_nodes.Stores["broker-a-n1"], 2);
+        store.Runtime["timerOffsetBehind"] = $"{unread}";
+        store.Queue = topic =>
+        {
+            if (topic != TopicNames.Timer) return null;
+            store.Runtime["timerOffsetBehind"] = $"{--unread}";
+            return new(0, 2, 1);
+        };
+        _controllers.Allows = _ => unread == 0;
+
+        Assert.Equal((0, AllSteps), ((await ElectAsync()).ExitCode, Steps));
     }
 
     [Fact]

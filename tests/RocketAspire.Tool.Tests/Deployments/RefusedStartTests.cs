@@ -1,5 +1,9 @@
+using RocketAspire.Client;
+using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
+using RocketAspire.Production.Verifying;
 using RocketAspire.TestSupport;
+using RocketAspire.Tool.Tests.Recovery;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
@@ -60,6 +64,41 @@ public sealed class RefusedStartTests : IDisposable
 
         Assert.Equal(isRefused, failure is not null);
         if (isRefused) Assert.Contains("there is no javac", failure!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("compose")]
+    [InlineData("kubernetes")]
+    public async Task A_running_container_whose_start_script_lacks_the_guard_fails_verify(string kind)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
+        var token = TestContext.Current.CancellationToken;
+        await ToolRun.OfAsync("publish", kind, "--topology", "dledger", "--output-path", _folder["out"]);
+        await File.WriteAllTextAsync(_folder["engine"], """case "$*" in *a-n1* | *a-1*) echo old ;; *) echo guard_start ;; esac""", token);
+        using var deployment = Deployment.Open(_folder["out"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+        await using var nodes = new StubNodes(deployment.Record);
+        await nodes.StartAsync();
+        using var reached = new StubDeployment(deployment.Folder, nodes) { Restarted = static _ => { } };
+        RocketMQClientOptions options = new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit };
+        await using var cluster = await RunningCluster.LookAsync(reached, options, token);
+
+        var failure = Assert.Single(await new NodeFileChecks(cluster, deployment, token).RunAsync());
+
+        Assert.StartsWith("broker-a-n1 has old start scripts", failure.Message, StringComparison.Ordinal);
+        Assert.EndsWith(" broker-a-n1", failure.NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unfinished_repair_of_queues_fails_verify()
+    {
+        await using var hosts = await StubHosts.StartAsync();
+        await using var cluster = await hosts.LookAsync();
+        var checks = new NodeFileChecks(cluster, hosts.Deployment, TestContext.Current.CancellationToken);
+        Assert.Empty(await checks.RunAsync());
+
+        hosts.Write(StubHosts.Slave, "unchecked", "");
+
+        Assert.Equal("a repair of the queues of broker-a-s is unfinished", Assert.Single(await checks.RunAsync()).Message);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets;
 using RocketAspire.TestSupport;
@@ -42,9 +44,16 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
         return Task.CompletedTask;
     }
 
-    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => Stores is null
+    public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token)
+    {
+        if (command is not ["ls", var store]) return Task.FromResult(new ProgramAnswer(0, StartGuard.Function, ""));
+        var names = Stores is not null && Directory.Exists(store) ? Directory.GetFileSystemEntries(store).Select(Path.GetFileName) : [];
+        return Task.FromResult(new ProgramAnswer(0, string.Join('\n', names), ""));
+    }
+
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => Stores is null && !isRunning
         ? throw new ToolException(ToolExit.Failed, "no shell")
-        : new(new(["bash", "-s"], Eventually.Limit), node.Host) { Prefix = Path.Combine(Stores, node.Name) };
+        : new(new(["bash", "-s"], Eventually.Limit), node.Host) { Prefix = Path.Combine(Stores ?? "", node.Name) };
 
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 

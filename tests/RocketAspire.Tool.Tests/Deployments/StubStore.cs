@@ -32,7 +32,8 @@ internal sealed class StubStore
 
     public ConcurrentBag<string> Users { get; } = [];
 
-    public bool ListsUsers { get; set; } = true;
+    /// <summary>The code with which it answers a request for its users.</summary>
+    public int UsersAnswer { get; set; } = ResponseCode.Success;
 
     public IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)> Requests =>
     [
@@ -84,7 +85,7 @@ internal sealed class StubStore
         return request.CreateResponse(ResponseCode.Success, body: body);
     }
 
-    private RemotingCommand ReadUsers(RemotingCommand request) => ListsUsers
+    private RemotingCommand ReadUsers(RemotingCommand request) => UsersAnswer == ResponseCode.Success
         ? request.CreateResponse(ResponseCode.Success, body: UserInfo.EncodeList([.. Users.Select(static name => new UserInfo(name))]))
-        : request.CreateResponse(ResponseCode.NoPermission, "User:operator is not found");
+        : request.CreateResponse(UsersAnswer, UsersAnswer == ResponseCode.NoPermission ? "User:operator is not found" : "busy");
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
@@ -22,7 +23,7 @@ internal sealed class AccountCheck(RocketMQConnection connection, CancellationTo
         if (first.All(static node => node.Failure is RocketMQResponseException))
         {
             var message = $"the accounts of {group.Name} weren't compared: {first[0].Failure!.Message}";
-            return [ReplicationFault.Remark(message, "ask again, with an administrator's account")];
+            return [new(DoctorFinding.Warn(ReplicationFault.Check, message, "ask again, with an administrator's account"))];
         }
 
         await Task.Delay(BetweenLooks, connection.Options.Time, token).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Health;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
@@ -51,7 +52,7 @@ internal sealed class LogStartCheck(RocketMQConnection connection, CancellationT
         (message.Topic, message.QueueId, message.QueueOffset, message.StoreTimestamp);
 
     private static bool DeletesForRoom(ReplicaNode node) =>
-        node.Runtime.DiskUsed * 100 > node.Node.Settings.Get(BrokerConf.DiskSpaceCleanForciblyRatio) - DiskMarginPercent;
+        node.Runtime.DiskUsed * 100 > DiskRule.DeletesFrom(node.Runtime, node.Node.Conf.Get) - DiskMarginPercent;
 
     /// <param name="first">The oldest message of the shorter log. It has closed the file before it, whose retention began then.</param>
     private ReplicationFault? JudgeGap(ReplicaNode shorter, ReplicaNode longer, MessageRecord first)

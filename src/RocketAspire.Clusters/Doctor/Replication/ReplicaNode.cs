@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -36,6 +37,20 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     public bool IsRepaired { get; init; }
 
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);
+
+    /// <summary>Whether it still runs without the accounts that its settings have.</summary>
+    public bool AwaitsAccounts { get; init; }
+
+    /// <summary>For a broker that no record describes.</summary>
+    public static async Task<ReplicaNode> ReadAsync(string name, string address, RocketMQConnection connection, CancellationToken token)
+    {
+        var setup = await BrokerSetup.ReadAsync(connection, address, token).ConfigureAwait(false);
+        var runtime = await BrokerRuntime.ReadAsync(connection, address, token).ConfigureAwait(false);
+        return new(new(name, address[..address.LastIndexOf(':')], PropertiesFile.From(setup.Settings)), address, address, runtime)
+        {
+            IsRepaired = OffsetsRepairState.IsAppliedIn(setup.Settings),
+        };
+    }
 
     /// <summary>Where the first message of a file of its log begins.</summary>
     public long FirstRecordOfFile(long start) => Node.IsDLedger && !Runtime.DeclaresCapabilities ? start + EntryHeaderBytes : start;

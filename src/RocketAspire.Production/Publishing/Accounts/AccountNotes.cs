@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Access;
+using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Accounts;
@@ -48,8 +49,17 @@ internal static class AccountNotes
     /// <summary>The accounts that this publish adds to a cluster with accounts, or takes from it.</summary>
     public static IEnumerable<string> Changes(Publication cluster)
     {
-        if (cluster.Topology.Access is not { } access || cluster.Request.Former.ReadDeclarations()?.Accounts is not { } former) yield break;
-        var (before, now) = (former.Select(static one => one.Name).ToList(), access.Accounts.Select(static one => one.Name).ToList());
+        if (cluster.Topology.Access is not { } access || cluster.Request.Former.Record is not { } record) yield break;
+        var now = access.Accounts.Select(static one => one.Name).ToList();
+        var hadOwnAccounts = !AccountChoice.IsOpen(record) && !AccountChoice.WereGenerated(record);
+        if (hadOwnAccounts)
+        {
+            yield return $"the set-up gives {Names(now)} the secrets of this folder; if the brokers have such an account already, put its "
+                + "secret into its variable and publish again";
+        }
+
+        if (cluster.Request.Former.ReadDeclarations()?.Accounts is not { } former) yield break;
+        var before = former.Select(static one => one.Name).ToList();
         foreach (var account in access.Accounts.ExceptBy(before, static one => one.Name))
         {
             var advice = $"; if the brokers have it already, put its secret into {account.Variable} and publish again";
@@ -58,7 +68,8 @@ internal static class AccountNotes
 
         foreach (var name in before.Except(now))
         {
-            var staysOnBrokers = cluster.Rules is null && !access.IsLeftOver(name);
+            var isDeleted = cluster.Request.Publisher == Publisher.AppHost && access.IsLeftOver(name);
+            var staysOnBrokers = cluster.Rules is null && !isDeleted;
             var advice = $"; the brokers keep it until you run rocketmq account delete {name}";
             yield return $"removes the account {name}{(staysOnBrokers ? advice : "")}";
         }

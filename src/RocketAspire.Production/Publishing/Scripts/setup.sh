@@ -347,8 +347,8 @@ plan_policies() {
         if ($2 == "Custom") { actions[$1 " " $3] = $4; from[$1 " " $3] = $5 == "null" ? "" : $5; decision[$1 " " $3] = $6 }
         next
       }
+      part == "users" { if ($2 == "Normal") users["User:" $1]; next }
       {
-        users[$1]
         for (n = split($3, resources, ","); n; n--) {
           wanted[key = $1 " " resources[n]]
           agrees = key in decision && decision[key] == $4
@@ -369,12 +369,11 @@ plan_policies() {
             else print broker, "deleteAcl -s", parts[1], "-r", parts[2]
           }
         }
-      }' part=listed "$work/listAcl-$broker" part=declared "$work/policies"
+      }' part=listed "$work/listAcl-$broker" part=users "$work/users" part=declared "$work/policies"
   done >"$work/steps"
 }
 
 set_policies() {
-  [ -s "$work/policies" ] || return 0
   plan_policies
   [ -s "$work/steps" ] || return 0
   awk '!seen[$4]++ { print "policies of", $4 }' "$work/steps"
@@ -400,11 +399,11 @@ nodes_are_current() {
   done
 }
 
-# Removes the accounts of services that are no longer declared, and the nodes' accounts of earlier secrets.
+# remove_users PREFIXES: removes the accounts of services that are no longer declared, and the nodes' accounts of earlier secrets.
 remove_users() {
   for broker in $brokers; do
-    awk -v broker="$broker" -v nodes="$ROCKETMQ_NODES_KEY" 'part == "declared" { wanted[$1]; next }
-      $1 ~ /^(service|nodes)-/ && $1 != nodes && !($1 in wanted) { print broker, "deleteUser -u", $1 }
+    awk -v broker="$broker" -v nodes="$ROCKETMQ_NODES_KEY" -v generated="^($1)" 'part == "declared" { wanted[$1]; next }
+      $1 ~ generated && $1 != nodes && !($1 in wanted) { print broker, "deleteUser -u", $1 }
     ' part=declared "$work/users" part=listed "$work/listUser-$broker"
   done >"$work/others"
   if [ -n "${SETUP_KEEPS_RIGHTS:-}" ]; then
@@ -435,7 +434,7 @@ the published start script copies consumerOffset.json to that name when that fil
   done
 }
 
-# set_up [users]
+# set_up [PREFIXES]: a cluster with users has the beginnings of the names that a publish generates, with | between them.
 set_up() {
   if [ -n "${1:-}" ]; then
     [ "$accounts" = current ] || user "$ROCKETMQ_NODES_KEY" Super "$ROCKETMQ_NODES_SECRET"
@@ -449,7 +448,7 @@ set_up() {
   check_lite
   set_table topic updateTopic
   set_table group updateSubGroup
-  [ -z "${1:-}" ] || remove_users
+  [ -z "${1:-}" ] || remove_users "$1"
   [ -z "$copies" ] || echo 'comparing the replicas'
   await_copies topic
   await_copies group

@@ -56,6 +56,9 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
         if (!await IsRunningAsync(node.Name, token)) await RestartAsync(node, token);
     }
 
+    public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token) =>
+        (_compose.Inside(broker.Name) with { Token = token }).AskAsync(command);
+
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
         DemandNoRefusalFromAsync(_compose.Inside(node.Name).With(StartGuard.VerdictCommand), token);
 

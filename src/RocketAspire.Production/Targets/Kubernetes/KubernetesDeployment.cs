@@ -87,6 +87,9 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         }
     }
 
+    public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token) =>
+        (Driver.Inside(broker) with { Token = token }).AskAsync(command);
+
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
         DemandNoRefusalFromAsync(Driver.Inside(node).With(StartGuard.VerdictCommand), token);
 
