@@ -38,6 +38,8 @@ public sealed class RefusedSendTests
     [InlineData("UNKNOWN_ERROR", true)]
     [InlineData("connect to 127.0.0.1:10911 failed", true)]
     [InlineData("accurate timer message is not enabled, timerWheelEnable is false", false)]
+    [InlineData("org.apache.rocketmq.acl.common.AclException: No default permission for topic:Orders", false)]
+    [InlineData("User:shop has no permission to access Topic:Orders", false)]
     public async Task Other_system_errors_use_up_the_retries(string remark, bool mayBeStored)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");

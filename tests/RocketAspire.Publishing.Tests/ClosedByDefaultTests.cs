@@ -81,6 +81,16 @@ public sealed class ClosedByDefaultTests : IDisposable
     }
 
     [Fact]
+    public void Only_the_loopback_address_closes_a_Compose_cluster_to_other_machines()
+    {
+        Publish("compose --host 10.0.0.1");
+
+        Assert.Contains("pass --host 10.0.0.1 again", Refusal("compose"));
+        Assert.Contains("ports are open only on 127.0.0.1", Publish("compose --host 127.0.0.1"));
+        Assert.Contains("nothing changes", Publish("compose"));
+    }
+
+    [Fact]
     public void Accounts_of_own_settings_get_no_others_and_do_not_vanish_with_their_lines()
     {
         const string Target = Hosts + " --image-tag 4.9.8";

@@ -32,9 +32,12 @@ internal static class SendCodes
     private static readonly string[] PassingObstacles =
         ["create mapped file failed", "timer message is under flow control", "broker unable to service"];
 
-    // The same for obstacles that only another setting or message removes.
+    // The same for obstacles that only another setting, account or message removes.
     private static readonly string[] LastingObstacles =
-        ["accurate timer message is not enabled", "[LMQ_CONSUME_QUEUE_NUM_EXCEEDED]", "request queueId["];
+    [
+        "accurate timer message is not enabled", "[LMQ_CONSUME_QUEUE_NUM_EXCEEDED]", "request queueId[",
+        "org.apache.rocketmq.acl.common.AclException", "User:",
+    ];
 
     private static readonly FrozenSet<int> NotStored = FrozenSet.ToFrozenSet(
     [

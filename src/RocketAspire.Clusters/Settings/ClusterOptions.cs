@@ -154,7 +154,7 @@ internal static class ClusterOptions
         "The container image of name servers and brokers (default: Apache's)", InPublish);
 
     public static readonly ClusterOption<string?> ImageTag = Add("image-tag", Word("TAG", "an image's tag"),
-        "The tag of that image", InPublish);
+        "The release of RocketMQ, also on hosts; for containers, the tag of that image", InPublish);
 
     public static readonly ClusterOption<string?> ImageRegistry = Add("image-registry",
         Word("REGISTRY", "a registry, such as registry.example.com:5000"),

@@ -151,18 +151,9 @@ internal sealed record PublishRequest(
         }
         if (target == PublishTarget.Kubernetes && offset != 0)
             throw new RocketMQSettingException($"--port-offset: has no meaning with {shown}: each pod has all ports");
-        if (settings.Host is { } host)
-        {
-            if (target != PublishTarget.Compose)
-                throw new RocketMQSettingException($"--host: has no meaning with {shown}: each node tells its own address");
-            if (IPAddress.IsLoopback(IPAddress.Parse(host)))
-            {
-                throw new RocketMQSettingException(
-                    $"--host: '{host}' is not allowed; allowed with {shown}: an address of this machine that containers reach too"
-                );
-            }
-        }
-        return new PublishRequest(target, path, settings.Hosts, settings.Host, offset).With(settings);
+        if (settings.Host is not null && target != PublishTarget.Compose)
+            throw new RocketMQSettingException($"--host: has no meaning with {shown}: each node tells its own address");
+        return new PublishRequest(target, path, settings.Hosts, AdvertisedIn(settings), offset).With(settings);
     }
 
     /// <summary>
@@ -182,9 +173,7 @@ internal sealed record PublishRequest(
             _ => usual,
         };
         CheckHosts(target, settings);
-        var host = target == PublishTarget.Compose && settings.Host is { } address && !IPAddress.IsLoopback(IPAddress.Parse(address))
-            ? address
-            : null;
+        var host = target == PublishTarget.Compose ? AdvertisedIn(settings) : null;
         var offset = target switch
         {
             PublishTarget.Kubernetes => 0,
@@ -252,6 +241,16 @@ internal sealed record PublishRequest(
     };
 
     public bool IsGiven(ClusterOption option) => Given.Any(one => one.Name == option.Name);
+
+    /// <summary>A loopback address stands for a cluster that no other machine reaches.</summary>
+    /// <exception cref="RocketMQSettingException">No client could connect to the address.</exception>
+    private static string? AdvertisedIn(RocketMQSettings settings)
+    {
+        if (settings.Host is not { } host) return null;
+        var address = IPAddress.Parse(host);
+        if (!address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)) return IPAddress.IsLoopback(address) ? null : host;
+        throw new RocketMQSettingException($"--host: '{host}' is not allowed; allowed: an address at which clients reach this machine");
+    }
 
     public PublishRequest With(RocketMQSettings settings) => this with
     {

@@ -126,7 +126,7 @@ internal static class RenewalNotes
     private static IEnumerable<string> Declarations(Publication cluster, IReadOnlyList<PublishedFile> files) =>
         files.FirstOrDefault(static file => file.Path == Publication.TopicsName)?.Text != cluster.Request.Former.TextOf(
             Publication.TopicsName)
-            ? [$"the topics, groups or accounts of {Publication.TopicsName}"]
+            ? [$"the topics, groups or accounts of {Publication.TopicsName}; the brokers keep each topic and group that it lacks"]
             : [];
 
     private static IEnumerable<string> Secrets(Publication cluster, ClusterRecord old)

@@ -12,6 +12,9 @@ internal static class SecretsFile
 {
     public const string PublishedMark = "# As published; don't edit this line: ";
 
+    /// <summary>Gives the comment the form of the other lines, so that what masks their values also masks the copy.</summary>
+    private const string CopyName = "ALL_SECRETS=";
+
     /// <summary>Kustomize takes quotes as a part of the value; Compose and the shell need them around a blank or a dollar sign.</summary>
     public static string Write(IReadOnlyList<(string Name, string Value)> secrets, PublishTarget target)
     {
@@ -19,7 +22,7 @@ internal static class SecretsFile
             ? $"{pair.Name}={pair.Value}\n"
             : $"{pair.Name}='{pair.Value}'\n");
         var copy = string.Join('\n', secrets.Select(static pair => $"{pair.Name}={pair.Value}"));
-        return $"{string.Concat(lines)}{PublishedMark}{Convert.ToBase64String(Encoding.UTF8.GetBytes(copy))}\n";
+        return $"{string.Concat(lines)}{PublishedMark}{CopyName}{Convert.ToBase64String(Encoding.UTF8.GetBytes(copy))}\n";
     }
 
     /// <summary>The values of the folder's lines, with the user's edits.</summary>
@@ -59,8 +62,9 @@ internal static class SecretsFile
     private static Dictionary<string, string> Copy(string folder)
     {
         var line = Lines(folder).Find(static one => one.StartsWith(PublishedMark, StringComparison.Ordinal));
-        var bytes = new byte[line?.Length ?? 0];
-        return line is not null && Convert.TryFromBase64String(line[PublishedMark.Length..], bytes, out var length)
+        var encoded = line?[PublishedMark.Length..].Replace(CopyName, "", StringComparison.Ordinal) ?? "";
+        var bytes = new byte[encoded.Length];
+        return Convert.TryFromBase64String(encoded, bytes, out var length)
             ? Pairs(Encoding.UTF8.GetString(bytes, 0, length).Split('\n')).ToDictionary(StringComparer.Ordinal)
             : [];
     }

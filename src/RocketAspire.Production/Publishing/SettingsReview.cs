@@ -42,7 +42,7 @@ internal static class SettingsReview
             return request.Target == PublishTarget.Kubernetes;
         if (Is(ClusterOptions.KubernetesNamespace, ClusterOptions.SharedMachines)) return request.Target == PublishTarget.Kubernetes;
         if (Is(ClusterOptions.ComposeProject)) return request.Target == PublishTarget.Compose;
-        if (Is(ClusterOptions.Host)) return request.AdvertisedHost is not null;
+        if (Is(ClusterOptions.Host)) return request.Target == PublishTarget.Compose;
         if (Is(ClusterOptions.PortOffset)) return request.Target != PublishTarget.Kubernetes && setting.Value != "auto";
         if (Is(ClusterOptions.ImageTag))
         {

@@ -64,6 +64,10 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <param name="command">On a host, each word must be plain, because ssh joins them for a shell.</param>
     public abstract Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token);
 
+    /// <summary>The nodes and proxies that can't start again, each with the missing folder from which it has its files.</summary>
+    public virtual Task<List<(string Name, string Folder)>> FindLostFoldersAsync(CancellationToken token) =>
+        Task.FromResult<List<(string, string)>>([]);
+
     /// <param name="isRunning">Whether the node answers, and goes on running while the shell is used.</param>
     public abstract StoreShell ShellOf(RecordedNode node, bool isRunning);
 

@@ -8,7 +8,9 @@ using RocketAspire.Production.Targets;
 
 namespace RocketAspire.Production.Verifying;
 
-/// <summary>Finds what only a broker's files show: a start script without the <see cref="StartGuard"/>, and an unfinished repair.</summary>
+/// <summary>
+/// Finds what only a node's files show: a start script that is gone or lacks the <see cref="StartGuard"/>, and an unfinished repair.
+/// </summary>
 internal sealed class NodeFileChecks(RunningCluster cluster, Deployment deployment, CancellationToken token)
 {
     private const string Scripts = "scripts";
@@ -27,7 +29,7 @@ internal sealed class NodeFileChecks(RunningCluster cluster, Deployment deployme
         var reached = published.Where(one => IsOnHosts || one.Failure is null).ToList();
         var ofScripts = await Task.WhenAll(reached.DistinctBy(PlaceOf).Select(CheckGuardAsync));
         var ofStores = await Task.WhenAll(reached.Where(MayHaveRepairedQueues).Select(CheckRepairAsync));
-        return ofScripts.Concat(ofStores).OfType<DoctorFinding>();
+        return ofScripts.Concat(ofStores).OfType<DoctorFinding>().Concat(await CheckFoldersAsync());
     }
 
     private static bool MayHaveRepairedQueues(RunningNode broker) =>
@@ -56,6 +58,12 @@ internal sealed class NodeFileChecks(RunningCluster cluster, Deployment deployme
         return DoctorFinding.Fail(
             Scripts, $"{place} has old start scripts, which let a broker start with an empty store", "publish with this version, " + step);
     }
+
+    private async Task<IEnumerable<DoctorFinding>> CheckFoldersAsync() =>
+        from lost in await deployment.FindLostFoldersAsync(token)
+        group lost.Name by lost.Folder into names
+        select DoctorFinding.Fail(Scripts, $"{string.Join(", ", names)} can't start again, because their folder {names.Key} is gone",
+            $"run {deployment.Command("restart")} {string.Join(' ', names)}");
 
     /// <summary>Until its check, a repair may have lost messages, and it keeps the expired files of the log on the disk.</summary>
     private async Task<DoctorFinding?> CheckRepairAsync(RunningNode broker)

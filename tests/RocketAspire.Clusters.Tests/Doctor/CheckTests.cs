@@ -73,14 +73,14 @@ public sealed class CheckTests
         );
 
     [Fact]
-    public void A_closed_port_for_slaves_fails_and_the_one_for_older_clients_is_to_be_watched()
+    public void A_closed_side_port_fails_only_where_a_copy_is_broken()
     {
         var facts = SoundFacts.Of();
-        Fails(
-            "other ports",
-            "the HA port of broker-a can't be reached at 127.0.0.1:10912: refused",
-            facts.With("broker-a", b => b with { Ports = [b.Ports[0], b.Ports[1] with { Problem = "refused" }] })
-        );
+        const string Closed = "the HA port of broker-a can't be reached at 127.0.0.1:10912: refused";
+        var behindFirewall = facts.With("broker-a", b => b with { Ports = [b.Ports[0], b.Ports[1] with { Problem = "refused" }] });
+        Warns("other ports", Closed, behindFirewall);
+        var broken = behindFirewall.Reporting(static report => report with { Faults = [ReplicationFault.Broken("it lags", "wait")] });
+        Assert.Equal(DoctorSeverity.Fail, Assert.Single(SidePortCheck.Examine(broken)).Severity);
         Warns(
             "other ports",
             "the VIP port of broker-a can't be reached at 127.0.0.1:10909: refused",

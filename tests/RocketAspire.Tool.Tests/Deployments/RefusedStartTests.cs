@@ -89,6 +89,22 @@ public sealed class RefusedStartTests : IDisposable
     }
 
     [Fact]
+    public async Task The_containers_of_a_renamed_Compose_folder_are_found()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
+        var token = TestContext.Current.CancellationToken;
+        await ToolRun.OfAsync("publish", "compose", "--output-path", _folder["new, too"]);
+        string[] lines = [Line("broker-a", "old, gone"), Line("broker-b", "new, too"), Line("setup", "old, gone")];
+        await File.WriteAllLinesAsync(_folder["engine"], ["cat <<'END'", .. lines, "END"], token);
+        using var deployment = Deployment.Open(_folder["new, too"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+
+        Assert.Equal([("broker-a", _folder["old, gone"])], await deployment.FindLostFoldersAsync(token));
+
+        string Line(string service, string folder) =>
+            $$"""{"Service":"{{service}}","Labels":"a=b,com.docker.compose.project.working_dir={{_folder[folder]}},c.d="}""";
+    }
+
+    [Fact]
     public async Task An_unfinished_repair_of_queues_fails_verify()
     {
         await using var hosts = await StubHosts.StartAsync();

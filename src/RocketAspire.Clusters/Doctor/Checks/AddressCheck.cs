@@ -54,7 +54,7 @@ internal static class AddressCheck
                 yield return DoctorFinding.Warn(
                     Name,
                     $"{b.Name} answers and doesn't tell its settings: {refusal}",
-                    "let this machine in by a white address, or name an admin's account in conf/tools.yml of ROCKETMQ_HOME"
+                    "give an administrator's account with --access-key and --secret-key, or in conf/tools.yml of ROCKETMQ_HOME"
                 );
             }
         }

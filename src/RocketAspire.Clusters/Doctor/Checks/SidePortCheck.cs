@@ -27,12 +27,18 @@ internal static class SidePortCheck
                 var message = $"{port.What} of {b.Name} can't be reached at {port.Address}: {why}";
                 yield return port.IsForClients
                     ? DoctorFinding.Warn(Name, message, $"publish or open {port.Address}; clients with vipChannelEnabled send there")
-                    : DoctorFinding.Fail(
-                        Name,
-                        message,
-                        $"publish or open {port.Address} between the brokers; without it nothing is replicated"
-                    );
+                    : OfPeersPort(facts, b, message);
             }
         }
+    }
+
+    /// <summary>This port checks no account, so a firewall should keep clients from it. Only a broken copy proves harm.</summary>
+    private static DoctorFinding OfPeersPort(ClusterFacts facts, BrokerFacts broker, string message)
+    {
+        const string Open = "open it only to the brokers of its group, which replicate through it";
+        var faults = facts.Replication.Where(report => report.Group.Name == broker.Node.BrokerName).SelectMany(static one => one.Faults);
+        return faults.Any(static fault => fault.Finding.Severity == DoctorSeverity.Fail)
+            ? DoctorFinding.Fail(Name, message, Open)
+            : DoctorFinding.Warn(Name, message, "clients don't need it; " + Open);
     }
 }

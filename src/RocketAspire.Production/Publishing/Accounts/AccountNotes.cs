@@ -31,6 +31,8 @@ internal static class AccountNotes
             yield return "NO ACCOUNTS: each client that reaches a port may read, send and delete; --accounts true closes the cluster";
         }
 
+        if (cluster.Topology.Access is not null && cluster.Request.IsReachedByOthers)
+            yield return "name servers check no account, and each client can change their routes: admit only your own machines to them";
         if (cluster.Nodes.Any(node => cluster.PeersOf(node) is not null))
             yield return "before RocketMQ 5.3, nodes can't sign: a program at the address of a broker needs no account in its group";
     }
@@ -40,7 +42,8 @@ internal static class AccountNotes
     {
         if (cluster.Topology.Access is null) yield break;
         yield return $"connect a service with NameServers=\"{nameServers}\";AccessKey=ACCOUNT;SecretKey=SECRET; "
-            + "aspire publish and aspire deploy give each service of the AppHost its own";
+            + "a reference to a topic adds ;Topic=NAME, and one to a group ;Group=NAME;Subscriptions=TOPIC:*";
+        yield return "aspire publish and aspire deploy give each service of an AppHost its connection strings";
         yield return $"connect rocketmq with -n \"{nameServers}\" --access-key {ClusterAccess.Administrator} and the variable "
             + "ROCKETMQ_SECRET_KEY; its commands on this folder find the secrets themselves";
         if (!cluster.Request.RunsWithAccounts) yield return "local runs have no accounts; WithAuthentication() in an AppHost tries them";

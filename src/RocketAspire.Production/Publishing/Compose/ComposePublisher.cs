@@ -46,7 +46,7 @@ internal sealed class ComposePublisher(Publication cluster)
                     ? $"volumes: {cluster.Record.Project}_NODE"
                     : $"volumes: {cluster.Record.Project}_NODE, after the folder; in a folder of another name, Compose starts an empty "
                         + "cluster unless you publish with --compose-project",
-                host is null ? "ports are open only on 127.0.0.1" : "ports are open on all addresses, except the dashboard's",
+                host is null ? "ports are open only on 127.0.0.1" : "the nodes' ports are open on all addresses",
             ],
             RenewalNotes.Up(cluster, "docker compose -f {folder}/docker-compose.yml", ""))
         {
@@ -258,23 +258,31 @@ internal sealed class ComposePublisher(Publication cluster)
         $"""
         # {_topology.ClusterName}: RocketMQ ({Rocketmq}) in containers of one machine.
         #
-        #   docker compose up -d --wait        (or: podman-compose up -d)
+        #   {RenewalNotes.Up(cluster, "docker compose", "").Replace(", ", "\n#   ", StringComparison.Ordinal)}
         #   docker compose logs -f
         #   rocketmq restart .                 (after a later publish: up would restart all changed nodes at once)
         #   rocketmq verify .
         #   docker compose down                (with -v the data goes too)
         #
+        # With podman-compose, the first command is: podman-compose up -d
         # Name servers: {_topology.NameServerList} for containers of the same network,
         # {Outside(_request.AdvertisedHost ?? Loopback)} {(_request.AdvertisedHost is null ? "for this machine." : "for clients outside.")}
-        # {(cluster.HasProxy ? $"gRPC clients: {_request.AdvertisedHost ?? Loopback}, port {Proxy}. " : "")}Dashboard: port {Dashboard}.
-        # The dashboard's pages work only at http://localhost:8082; for another port or machine: ssh -L 8082:127.0.0.1:{Dashboard} HOST
-        # Prometheus finds the metrics of RocketMQ 5 on the same network, at port 5557 of each broker and of the proxy.
+        # {string.Join("\n# ", OtherPorts())}
         #
         {(_request.AdvertisedHost is { } host ? Advertised(host) : NotAdvertised)}
         #
         # Health checks ask each node something in its own protocol, without a JVM: see health.sh.
 
         """.ReplaceLineEndings("\n") + (IsCarried ? CarriedNote : "");
+
+    private IEnumerable<string> OtherPorts()
+    {
+        yield return "Prometheus finds the metrics of RocketMQ 5 on the same network, at port 5557 of each broker and of the proxy.";
+        if (cluster.HasProxy) yield return $"gRPC clients: {_request.AdvertisedHost ?? Loopback}, port {Proxy}.";
+        if (!_request.HasDashboard) yield break;
+        yield return $"Dashboard: port {Dashboard}, only on 127.0.0.1.";
+        yield return $"Its pages work only at http://localhost:8082; for another port or machine: ssh -L 8082:127.0.0.1:{Dashboard} HOST";
+    }
 
     private string Outside(string host) =>
         string.Join(';', _topology.NameServers.Select(n => string.Create(CultureInfo.InvariantCulture, $"{host}:{n.Port}")));
@@ -284,7 +292,7 @@ internal sealed class ComposePublisher(Publication cluster)
         # from clients and from the containers; the ports are the same inside and outside. Replication between the containers goes
         # by their own addresses (brokerIP2).
         # Name servers, brokers and the proxy are open on all addresses of this machine, and Docker's ports bypass firewalls such as
-        # ufw: allow only your clients in the network's firewall. The dashboard is open only on 127.0.0.1.
+        # ufw: allow only your clients in the network's firewall.
         """;
 
     private const string NotAdvertised = """

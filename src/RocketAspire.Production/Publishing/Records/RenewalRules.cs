@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
@@ -32,9 +33,19 @@ internal static class RenewalRules
     {
         if (request.Former.Record is not { } record) return null;
         return OfGroups(plan, request, record).Concat(OfHosts(plan, request, record)).Concat(OfSecrets(plan, request, record))
-            .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request))
+            .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request)).Concat(OfAdvertisedHost(plan, request, record))
             .Concat(ReleaseChange.Problems(record, request)).Concat(OfUnknownLogs(plan, request, record))
             .FirstOrDefault();
+    }
+
+    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines.</summary>
+    private static IEnumerable<string> OfAdvertisedHost(ClusterPlan plan, PublishRequest request, ClusterRecord record)
+    {
+        var key = BrokerConf.BrokerIP1.Name;
+        var isChosen = request.IsGiven(ClusterOptions.Host) || plan.Settings.Any(setting => setting.Key == key);
+        if (request.Target != PublishTarget.Compose || isChosen) return [];
+        return record.Active.Select(node => node.Settings.Get(key)).OfType<string>().Select(static host =>
+            $"clients reach the folder's cluster at {host}; pass --host {host} again, or --host 127.0.0.1 to close it to other machines");
     }
 
     private static bool IsMovable(RecordedNode node)

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
@@ -8,7 +10,7 @@ using RocketAspire.Production.Publishing.Records;
 namespace RocketAspire.Production.Targets.Compose;
 
 /// <summary>Replaces one container at a time with Compose.</summary>
-internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram program) : Deployment(folder)
+internal sealed partial class ComposeDeployment(FormerFolder folder, OuterProgram program) : Deployment(folder)
 {
     private const string Proxy = ComposePublisher.ProxyName;
     private const string NotRunning = "its container doesn't run";
@@ -58,6 +60,24 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     public override Task<ProgramAnswer> AskBesideAsync(RecordedNode broker, string[] command, CancellationToken token) =>
         (_compose.Inside(broker.Name) with { Token = token }).AskAsync(command);
+
+    /// <summary>A container keeps its mounts when their folder is renamed, and looks for the former path at its next start.</summary>
+    public override async Task<List<(string Name, string Folder)>> FindLostFoldersAsync(CancellationToken token)
+    {
+        if (Record.CarriesFiles) return [];
+        var listing = await (_compose.Containers with { Token = token }).AskAsync();
+        return
+        [
+            .. from line in ProgramAnswer.Lines(listing.Output)
+            where line.StartsWith('{')
+            let container = JsonNode.Parse(line)!
+            let name = (string?)container["Service"] ?? ""
+            let label = FolderLabel().Match((string?)container["Labels"] ?? "")
+            where (name == Proxy || Record.Find(name) is { IsRetired: false }) && label.Success
+            where !Directory.Exists(label.Groups["path"].Value)
+            select (name, label.Groups["path"].Value),
+        ];
+    }
 
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
         DemandNoRefusalFromAsync(_compose.Inside(node.Name).With(StartGuard.VerdictCommand), token);
@@ -119,4 +139,8 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     private Task<string> UpAsync(string service, bool always, CancellationToken token) =>
         _compose.StartAlone(always ? Recreation.Always : Recreation.IfChanged, service).RunAsync(token);
+
+    /// <summary>Compose joins the labels with commas.</summary>
+    [GeneratedRegex(@"com\.docker\.compose\.project\.working_dir=(?<path>.+?)(,[\w./-]+=|$)")]
+    private static partial Regex FolderLabel();
 }

@@ -22,6 +22,9 @@ internal sealed class ComposeDriver(OuterProgram program, string folder)
 
     public OuterProgram RunningServices => Compose.With("ps", "--status", "running", "--services");
 
+    /// <summary>Prints a line of JSON for each container.</summary>
+    public OuterProgram Containers => Compose.With("ps", "--all", "--format", "json");
+
     /// <summary>Starts the services with those that they need, and waits for their health.</summary>
     public OuterProgram StartHealthy(Recreation recreation, params IEnumerable<string> services) =>
         Compose.With("up", "--detach", "--wait").With(OptionOf(recreation)).With(services);
