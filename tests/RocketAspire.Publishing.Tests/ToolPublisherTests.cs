@@ -67,6 +67,14 @@ public sealed class ToolPublisherTests : IDisposable
     }
 
     [Fact]
+    public void A_cluster_with_accounts_has_a_set_up_on_each_release()
+    {
+        Publish(null, "image-tag=4.9.8");
+
+        Assert.EndsWith("set_up\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+    }
+
+    [Fact]
     public void An_early_release_gets_the_permissions_in_its_file()
     {
         Publish(Declarations, "image-tag=4.9.8");

@@ -79,7 +79,7 @@ internal sealed class Publication
         yield return AlertRulesFile.Of(this);
         List<ListedAccount> accounts =
             [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
-        if (Setup is not null || Rules is not null)
+        if (Setup is not null)
             yield return new(TopicsName, TopicsFile.Write(new(OrNull(Plan.Topics), OrNull(Plan.ConsumerGroups), OrNull(accounts))));
         yield return new(RecordFile.Name, RecordFile.Write(Record));
         if (Secrets.All.Count > 0) yield return Secrets.FileFor(Request.Target);

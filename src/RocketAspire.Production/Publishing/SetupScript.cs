@@ -23,7 +23,8 @@ internal static class SetupScript
     {
         var access = topology.Brokers.Any(static broker => broker.HasUsers) ? plan.Access : null;
         var users = access?.Accounts ?? [];
-        if (plan.Topics.IsEmpty && plan.ConsumerGroups.IsEmpty && access is null) return null;
+        // ACL 1.0 has its accounts in a file. Its cluster gets the script all the same, so that the steps are those of later releases.
+        if (plan.Topics.IsEmpty && plan.ConsumerGroups.IsEmpty && plan.Access is null) return null;
         var text = new StringBuilder(HostScripts.Read("Shared." + Name))
             .Replace("# The functions of admin.sh\n", HostScripts.Read("Shared.admin.sh").Split('\n', 2)[1]).Append('\n');
         foreach (var topic in plan.Topics)
