@@ -28,8 +28,7 @@ internal sealed class ToolPublisher(PublishRequest request, ClusterPlan plan, De
         if (folder.IsAdopted) AdoptedCluster.CheckKept(placed, plan);
         else if (WhyOfAppHost(placed) is { } reason) throw OfAppHost(reason);
 
-        // A file that lists its accounts replaces the folder's altogether, so it also works where that one is damaged.
-        var former = declared?.Accounts is null ? folder.ReadDeclarations() : null;
+        var former = folder.ReadDeclarations();
         var file = declared ?? former;
         var listed = declared?.Accounts ?? former?.Accounts ?? [];
         var hasAccounts = AccountChoice.Generates(placed, plan, isCalled: false);

@@ -91,6 +91,17 @@ public sealed class ClosedByDefaultTests : IDisposable
     }
 
     [Fact]
+    public void An_own_address_of_the_brokers_does_not_hide_a_forgotten_host()
+    {
+        Publish("compose", OwnAddress);
+        Publish("compose --host 10.0.0.1 --accounts true", OwnAddress);
+
+        Assert.Contains("pass --host 10.0.0.1 again", Refusal("compose", OwnAddress));
+
+        static void OwnAddress(IResourceBuilder<RocketMQClusterResource> cluster) => cluster.WithBrokerSetting("brokerIP1", "10.0.0.1");
+    }
+
+    [Fact]
     public void Accounts_of_own_settings_get_no_others_and_do_not_vanish_with_their_lines()
     {
         const string Target = Hosts + " --image-tag 4.9.8";

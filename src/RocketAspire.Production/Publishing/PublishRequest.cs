@@ -193,6 +193,7 @@ internal sealed record PublishRequest(
     public PublishRequest Into(FormerFolder folder)
     {
         RenewalRules.CheckKind(Target, folder.Record);
+        RenewalRules.CheckAdvertisedHost(this, folder);
         folder = HostReplacement.Apply(folder, this);
         var record = folder.Record;
         if (Target == PublishTarget.Kubernetes) RenewalRules.CheckNamespace(GivenProject, record);

@@ -12,7 +12,7 @@ internal static class SuccessorCheck
 {
     private static readonly TimeSpan ForTimers = TimeSpan.FromSeconds(30);
 
-    /// <summary>An election also replaces a master that hangs, so it passes when the master doesn't answer.</summary>
+    /// <summary>An election also replaces a master that hangs, so only the replica must answer.</summary>
     /// <exception cref="ToolException">The replica lacks messages or accounts of its master, or doesn't read its timers.</exception>
     public static async Task DemandAsync(OperationContext call, GroupReplicas group, ReplicaIdentity next)
     {
@@ -20,18 +20,33 @@ internal static class SuccessorCheck
         var master = await NodeAnswer.OfAsync(ReadAsync(call, group.MasterBrokerId, group.MasterAddress));
         if (master.Value is not { } leader)
         {
-            call.Note($"replica {next.BrokerId} wasn't compared with its master: {master.WhyNot}");
+            NoteUncompared(call, next, master.WhyNot);
             return;
         }
 
         var replica = await ReadAsync(call, next.BrokerId, next.Address);
         var successors = await Successors.OfAsync(new(leader, [replica], IsComplete: false), call.Connection, call.Token);
-        if (successors.WhyUnknown is { } unknown) throw Refusal($"{unknown}; try again later");
         if (successors.WhyNotAll is { } lacking) throw Refusal($"{lacking}; {successors.Advice}");
+        if (successors.WhyUnknown is { } unknown)
+        {
+            await DemandOwnQueuesAsync(call, replica);
+            NoteUncompared(call, next, unknown);
+        }
 
+        // A replica reads no further than its master, and repeats only the timers that its master has read.
+        var isBehindMaster = replica.Runtime.UnreadTimers > (leader.Runtime.UnreadTimers ?? 0);
         var wait = new LimitedWait(ForTimers, call.Connection.Options.Time);
-        await new TimerCatchUp(call.Connection, wait, call.Token).AwaitAsync([replica]);
+        if (isBehindMaster) await new TimerCatchUp(call.Connection, wait, call.Token).AwaitAsync([replica]);
     }
+
+    private static async Task DemandOwnQueuesAsync(OperationContext call, ReplicaNode replica)
+    {
+        var alone = await PartialCopies.OfAsync([new(replica, [], IsComplete: false)], call.Connection, call.Token);
+        if ((alone.Of(replica)?.Message ?? alone.WhyUnknown) is { } why) throw Refusal(why);
+    }
+
+    private static void NoteUncompared(OperationContext call, ReplicaIdentity next, string? why) =>
+        call.Note($"replica {next.BrokerId} wasn't compared with its master: {why}");
 
     private static Task<ReplicaNode> ReadAsync(OperationContext call, long? id, string address) =>
         ReplicaNode.ReadAsync($"replica {id}", address, call.Connection, call.Token);

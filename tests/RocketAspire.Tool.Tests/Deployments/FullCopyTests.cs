@@ -272,6 +272,14 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Brokers_that_store_no_accounts_themselves_can_be_restarted()
+    {
+        Leader.UsersAnswer = First.UsersAnswer = Second.UsersAnswer = ResponseCode.SystemError;
+
+        Assert.EndsWith("in sync", await RestartLeaderAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_leader_that_is_too_busy_to_list_its_accounts_keeps_running()
     {
         Leader.UsersAnswer = ResponseCode.SystemBusy;

@@ -6,6 +6,7 @@ using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -149,6 +150,20 @@ public sealed class HandoverTests : IAsyncLifetime
         (await ElectAsync()).Failed(1, "the master stays, because replica 2 lacks 1 account (billing)");
 
         Assert.Equal("", Steps);
+    }
+
+    [Fact]
+    public async Task Controller_elect_replaces_a_master_that_answers_only_in_part_and_reads_no_timers()
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.Changed[(_master, "authenticationEnabled")] = "true";
+        _nodes.Stores[_master].UsersAnswer = ResponseCode.SystemBusy;
+        foreach (var store in _nodes.Stores.Values) store.Runtime["timerOffsetBehind"] = "7";
+
+        var run = await ElectAsync();
+
+        Assert.Equal((0, AllSteps), (run.ExitCode, Steps));
+        Assert.Contains("replica 2 wasn't compared with its master", run.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -87,5 +87,10 @@ internal sealed class StubStore
 
     private RemotingCommand ReadUsers(RemotingCommand request) => UsersAnswer == ResponseCode.Success
         ? request.CreateResponse(ResponseCode.Success, body: UserInfo.EncodeList([.. Users.Select(static name => new UserInfo(name))]))
-        : request.CreateResponse(UsersAnswer, UsersAnswer == ResponseCode.NoPermission ? "User:operator is not found" : "busy");
+        : request.CreateResponse(UsersAnswer, UsersAnswer switch
+        {
+            ResponseCode.NoPermission => "User:operator is not found",
+            ResponseCode.SystemError => "java.lang.IllegalStateException: The authenticationMetadataProvider is not configured",
+            _ => "busy",
+        });
 }

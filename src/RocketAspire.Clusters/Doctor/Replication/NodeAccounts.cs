@@ -5,9 +5,11 @@ using RocketAspire.Clusters.Access;
 namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>The names of the accounts that one broker has.</summary>
-/// <param name="Names">Null when the request has failed, or the node's release lists no accounts.</param>
+/// <param name="Names">Null when the request has failed, or the node lists no accounts.</param>
 internal sealed record NodeAccounts(ReplicaNode Node, IReadOnlyList<string>? Names, Exception? Failure = null)
 {
+    private const string NoStore = "MetadataProvider is not configured";
+
     /// <summary>Whether the node has refused the account of this command.</summary>
     public bool RefusesAccount => Failure is RocketMQResponseException e && RefusedCodes.AreAboutAccount(e.Code, e.Remark);
 
@@ -34,6 +36,11 @@ internal sealed record NodeAccounts(ReplicaNode Node, IReadOnlyList<string>? Nam
                 : (await admin.Acl.GetAsync(node.Address, token).ConfigureAwait(false))?.Accounts.Select(static one => one.AccessKey);
             // Each node creates the nodes' account by itself, and may keep those of former secrets.
             return new(node, names?.Where(static name => !name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal)).ToList());
+        }
+        catch (RocketMQResponseException e) when (e.Remark?.Contains(NoStore, StringComparison.Ordinal) == true)
+        {
+            // A provider of the user's own keeps the accounts outside of the broker.
+            return new(node, null);
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
         {

@@ -17,7 +17,8 @@ internal sealed record RecoveryAdvice(string Node, string? Folder = null)
     public string OfDifferentLogs =>
         $"each node may have messages that the other lacks, so keep both stores; {Recover} says how to save them, and then rebuilds it";
 
-    public string OfAccounts => "add declared accounts with rocketmq apply and others with rocketmq account create, or " + Rebuild;
+    public string OfAccounts =>
+        "add declared accounts with setup.sh or rocketmq apply, and others with rocketmq account create; or " + Rebuild;
 
     /// <summary>A folder as one word of a command line.</summary>
     public static string Argument(string folder) => folder.Contains(' ', StringComparison.Ordinal) ? $"\"{folder}\"" : folder;

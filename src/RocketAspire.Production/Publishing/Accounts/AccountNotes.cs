@@ -82,6 +82,7 @@ internal static class AccountNotes
     {
         if (account.IsAdministrator) return "may do everything";
         if (account.UsesAll) return "may send to each topic and consume as each group";
+        if (account.Listed is []) return "has no permission, and the set-up removes those that you have granted by hand";
         if (account.Listed is not null) return $"has the permissions that {Publication.TopicsName} lists";
         List<string> rights = [];
         if (!account.Sends.IsEmpty) rights.Add($"send to {Names(account.Sends)}");

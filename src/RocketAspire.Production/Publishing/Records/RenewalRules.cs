@@ -33,18 +33,21 @@ internal static class RenewalRules
     {
         if (request.Former.Record is not { } record) return null;
         return OfGroups(plan, request, record).Concat(OfHosts(plan, request, record)).Concat(OfSecrets(plan, request, record))
-            .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request)).Concat(OfAdvertisedHost(plan, request, record))
+            .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request))
             .Concat(ReleaseChange.Problems(record, request)).Concat(OfUnknownLogs(plan, request, record))
             .FirstOrDefault();
     }
 
     /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines.</summary>
-    private static IEnumerable<string> OfAdvertisedHost(ClusterPlan plan, PublishRequest request, ClusterRecord record)
+    /// <exception cref="RocketMQSettingException">The folder's ports are open to them, and the request doesn't say what to do.</exception>
+    public static void CheckAdvertisedHost(PublishRequest request, FormerFolder folder)
     {
-        var key = BrokerConf.BrokerIP1.Name;
-        var isChosen = request.IsGiven(ClusterOptions.Host) || plan.Settings.Any(setting => setting.Key == key);
-        if (request.Target != PublishTarget.Compose || isChosen) return [];
-        return record.Active.Select(node => node.Settings.Get(key)).OfType<string>().Select(static host =>
+        if (request.Target != PublishTarget.Compose || request.IsGiven(ClusterOptions.Host)) return;
+        var broker = folder.Record?.Active.FirstOrDefault(static node => !node.IsNameServer);
+        if (broker?.Settings.Get(BrokerConf.BrokerIP1.Name) is not { } host) return;
+        // A user can also set that address, and keep the ports on loopback.
+        if (folder.TextOf("docker-compose.yml")?.Contains($"127.0.0.1:{broker.Port}:", StringComparison.Ordinal) == true) return;
+        throw new RocketMQSettingException(
             $"clients reach the folder's cluster at {host}; pass --host {host} again, or --host 127.0.0.1 to close it to other machines");
     }
 
