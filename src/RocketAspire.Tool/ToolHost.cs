@@ -12,6 +12,7 @@ internal sealed record ToolHost
 
     public required TextWriter Output { get; init; }
 
+    /// <summary>Notes arrive on any thread, so this writer must be synchronized.</summary>
     public required TextWriter Errors { get; init; }
 
     /// <summary>False in a pipe or a file: then rows are never wrapped and have no colours.</summary>

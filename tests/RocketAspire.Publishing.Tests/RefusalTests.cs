@@ -55,6 +55,10 @@ public sealed class RefusalTests : IDisposable
         "--host: has no meaning with --publish hosts: each node tells its own address"
     )]
     [InlineData(
+        "--publish compose --output-path OUT --host 127.0.0.1",
+        "--host: '127.0.0.1' is not allowed; allowed with --publish compose: an address of this machine that containers reach too"
+    )]
+    [InlineData(
         "--publish compose --output-path OUT --host 0.0.0.0",
         "--host: '0.0.0.0' is not allowed; allowed: an address at which clients reach this machine"
     )]

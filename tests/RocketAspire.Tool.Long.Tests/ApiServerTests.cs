@@ -94,13 +94,17 @@ public sealed class ApiServerTests : IDisposable
         return output.Trim();
     }
 
-    /// <summary>Only port-forward needs a kubelet, so this kubectl names the stub instead, once that has the pod's revision.</summary>
+    /// <summary>
+    /// Only exec and port-forward need a kubelet. So this kubectl prints the published start script, and names the stub once that has the
+    /// pod's revision.
+    /// </summary>
     private string WriteKubectl(StubNodes nodes)
     {
         var record = FormerFolder.Open(_folder["out"]).Record!;
         var pods = record.Nodes.Select(node => $"pod/{KubernetesPublisher.PodOf(node.Host)}) address={nodes.Addresses[node.Name]} ;;");
         File.WriteAllText(_folder["with"], $$"""
             [ "$3" != delete ] || echo "$4" >>'{{_folder["deleted"]}}'
+            [ "$3" != exec ] || exec grep -rh guard_start '{{_folder["out"]}}'
             [ "$3" = port-forward ] || exec sh '{{_folder["kubectl"]}}' "$@"
             revision=$(sh '{{_folder["kubectl"]}}' $1 $2 get $6 \
                 -o "jsonpath={.spec.containers[0].env[?(@.name=='ROCKETMQ_REVISION')].value}") || exit

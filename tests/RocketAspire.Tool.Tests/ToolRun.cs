@@ -42,7 +42,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
         {
             OpenStreams = () => (Stream.Null, Stream.Null),
             Output = output,
-            Errors = errors,
+            Errors = TextWriter.Synchronized(errors),
             SettingsFolder = settings.Path,
             RequestTimeout = Eventually.Limit,
             Stop = TestContext.Current.CancellationToken,

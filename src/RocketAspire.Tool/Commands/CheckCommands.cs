@@ -39,9 +39,8 @@ internal static class CheckCommands
         command.SetAction(async (line, cancellationToken) =>
         {
             await using var session = connection.Read(line).Resolve(host).Open();
-            var progress = TextWriter.Synchronized(host.Errors);
             var findings = await DoctorCommand
-                .ExamineAsync(session.Connection, session.Admin.Calls.Scope, progress.WriteLine, cancellationToken);
+                .ExamineAsync(session.Connection, session.Admin.Calls.Scope, host.Errors.WriteLine, cancellationToken);
             if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
             else
                 foreach (var text in DoctorReport.Lines(findings)) host.Output.WriteLine(text.TrimEnd());

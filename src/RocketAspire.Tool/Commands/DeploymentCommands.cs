@@ -44,7 +44,7 @@ internal static class DeploymentCommands
     {
         await using var session = new ClusterSession(options) { Name = deployment.Folder.Path };
         var verification = new Verification(deployment, options, CompareAsync);
-        var findings = await verification.RunAsync(TextWriter.Synchronized(host.Errors).WriteLine, token);
+        var findings = await verification.RunAsync(host.Errors.WriteLine, token);
         if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
         else
             foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());

@@ -79,7 +79,7 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("controller", 2, false)]
     public async Task The_set_up_needs_one_name_server_or_most_controllers(string topology, int pending, bool deploys)
     {
-        _kubernetes.Shape = cluster => cluster.WithTopology(topology).WithNameServers(3);
+        _kubernetes.Shape = cluster => cluster.WithTopology(topology).WithRelease("5.5.0").WithNameServers(3);
         _kubernetes.Trouble = one =>
             one.IsNode && one.IsOfNameServers && one.Name[^1] - '0' < pending && _kubernetes.Seconds < 60 ? NoMemory : null;
         await (deploys ? Deployment.DeploysAsync() : Deployment.RefusesAsync("namesrv-0 can't be scheduled"));

@@ -45,6 +45,8 @@ internal static partial class Difference
     [
         ("offset reset workers Orders --to end", "--yes"), ("offset clone workers", "--yes"), ("group delete copies", "--yes"),
         ("broker clean queues", "--yes"), ("--proxies 127.0.0.2", "--external-auth"),
+        ("--output-path out --topology controller", "--image-tag 5.5.0"), ("--image-tag 5.3.3 --broker-cpus 3", "--accounts false"),
+        ("--proxy-address mq.example.com", "--accounts false"),
     ];
 
     /// <summary>Lines of the recordings, and what the same release says on Windows.</summary>

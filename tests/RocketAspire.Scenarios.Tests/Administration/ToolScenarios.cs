@@ -72,7 +72,7 @@ internal static class ToolScenarios
         var host = new ToolHost
         {
             Output = output,
-            Errors = errors,
+            Errors = TextWriter.Synchronized(errors),
             SettingsFolder = folder.Path,
             Stop = scenario.Ct,
         };

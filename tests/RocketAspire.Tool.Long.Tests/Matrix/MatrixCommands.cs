@@ -40,6 +40,7 @@ internal static class MatrixCommands
         foreach (var input in operation.Inputs.Where(static one => one.IsRequired))
             line.AddRange(input.IsPositional ? "" : "--" + input.Name, ValueOf(operation, input, cell));
         line.AddRange(options.Replace("NAME", cell.Name).Replace("ID", cell.MessageId).Split(' '));
+        if (operation.Inputs.Contains(Consent.Yes)) line.Add("--yes");
         line.AddRange(state.Expected.Select(static group => "--expect=" + group));
         line.AddRange("-n", string.Join(';', state.NameServers), "--timeout", $"{state.TimeoutSeconds}");
         line.AddRange("--access-key", state.Account.AccessKey, "--secret-key", state.Account.SecretKey);

@@ -38,11 +38,19 @@ internal static class RenewalRules
             .FirstOrDefault();
     }
 
-    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines.</summary>
-    /// <exception cref="RocketMQSettingException">The folder's ports are open to them, and the request doesn't say what to do.</exception>
+    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines. Only a loopback address does that.</summary>
+    /// <exception cref="RocketMQSettingException">The address is missing, or can't serve a new cluster.</exception>
     public static void CheckAdvertisedHost(PublishRequest request, FormerFolder folder)
     {
-        if (request.Target != PublishTarget.Compose || request.IsGiven(ClusterOptions.Host)) return;
+        if (request.Target != PublishTarget.Compose) return;
+        if (request.Given.LastOrDefault(static one => one.Name == ClusterOptions.Host.Name) is { } given)
+        {
+            var closesNewCluster = request.AdvertisedHost is null && folder.Record is null && request.IsGiven(ClusterOptions.Publish);
+            if (!closesNewCluster) return;
+            throw new RocketMQSettingException($"--host: '{given.Value}' is not allowed; allowed with {request.Shown}: an address of this "
+                + "machine that containers reach too");
+        }
+
         var broker = folder.Record?.Active.FirstOrDefault(static node => !node.IsNameServer);
         if (broker?.Settings.Get(BrokerConf.BrokerIP1.Name) is not { } host) return;
         // A user can also set that address, and keep the ports on loopback.
