@@ -334,10 +334,10 @@ internal sealed class RollingRestart
     {
         var closed = cluster.ReplicaGroups.Where(static group => !group.Copies.Append(group.Leader).Any(static one => one.AwaitsAccounts));
         var ofGroups = await Task.WhenAll(closed.Select(new AccountCheck(cluster.Connection, token).RunAsync));
-        var byAge = ofGroups.SelectMany(static faults => faults)
+        var byStart = ofGroups.SelectMany(static faults => faults)
             .ToLookup(fault => _started.Exists(node => fault.Suspects.Contains(node.Name)), static fault => fault.Finding);
-        foreach (var finding in byAge[true]) _say($"{finding.Message}; run setup.sh next");
-        return byAge[false];
+        foreach (var finding in byStart[true]) _say($"{finding.Message}; run setup.sh next");
+        return byStart[false];
     }
 
     /// <summary>The line of a kept leader may name a finding already.</summary>

@@ -38,7 +38,7 @@ internal static class RenewalRules
             .FirstOrDefault();
     }
 
-    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines. Only a loopback address does that.</summary>
+    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines, so that takes a loopback address.</summary>
     /// <exception cref="RocketMQSettingException">The address is missing, or can't serve a new cluster.</exception>
     public static void CheckAdvertisedHost(PublishRequest request, FormerFolder folder)
     {
