@@ -194,6 +194,7 @@ internal sealed record PublishRequest(
     {
         RenewalRules.CheckKind(Target, folder.Record);
         RenewalRules.CheckAdvertisedHost(this, folder);
+        if (folder.Record is null) RefuseLoopbackHost();
         folder = HostReplacement.Apply(folder, this);
         var record = folder.Record;
         if (Target == PublishTarget.Kubernetes) RenewalRules.CheckNamespace(GivenProject, record);
@@ -242,6 +243,18 @@ internal sealed record PublishRequest(
     };
 
     public bool IsGiven(ClusterOption option) => Given.Any(one => one.Name == option.Name);
+
+    /// <summary>That address only closes a published cluster. Without <c>--publish</c>, it may be meant for the local runs.</summary>
+    /// <exception cref="RocketMQSettingException">The user may expect brokers to advertise it.</exception>
+    private void RefuseLoopbackHost()
+    {
+        if (Target != PublishTarget.Compose || !IsGiven(ClusterOptions.Publish)) return;
+        var host = Given.LastOrDefault(static one => one.Name == ClusterOptions.Host.Name)?.Value;
+        var isLoopback = host is not null && AdvertisedHost is null;
+        if (!isLoopback) return;
+        throw new RocketMQSettingException(
+            $"--host: '{host}' is not allowed; allowed with {Shown}: an address of this machine that containers reach too");
+    }
 
     /// <summary>A loopback address stands for a cluster that no other machine reaches.</summary>
     /// <exception cref="RocketMQSettingException">No client could connect to the address.</exception>

@@ -325,19 +325,23 @@ internal sealed class RollingRestart
         NoteUnrepaired(partial.Faults.Select(static fault => fault.Finding));
         NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, _deployment)).OfType<DoctorFinding>());
         NoteUnrepaired(await new NodeFileChecks(cluster, _deployment, token).RunAsync());
-        NoteUnrepaired(await MissingAccountsAsync(cluster, token));
+        await NoteMissingAccountsAsync(cluster, token);
         return Look.Ready(null);
     }
 
     /// <summary>A node that this run has started may be new, and gets its accounts from the set-up that follows.</summary>
-    private async Task<IEnumerable<DoctorFinding>> MissingAccountsAsync(RunningCluster cluster, CancellationToken token)
+    private async Task NoteMissingAccountsAsync(RunningCluster cluster, CancellationToken token)
     {
-        var closed = cluster.ReplicaGroups.Where(static group => !group.Copies.Append(group.Leader).Any(static one => one.AwaitsAccounts));
-        var ofGroups = await Task.WhenAll(closed.Select(new AccountCheck(cluster.Connection, token).RunAsync));
-        var byStart = ofGroups.SelectMany(static faults => faults)
-            .ToLookup(fault => _started.Exists(node => fault.Suspects.Contains(node.Name)), static fault => fault.Finding);
-        foreach (var finding in byStart[true]) _say($"{finding.Message}; run setup.sh next");
-        return byStart[false];
+        var comparable = cluster.ReplicaGroups.Where(static group => !AwaitsAccounts(group));
+        var ofGroups = await Task.WhenAll(comparable.Select(new AccountCheck(cluster.Connection, token).RunAsync));
+        foreach (var fault in ofGroups.SelectMany(static faults => faults))
+        {
+            var mayBeNew = _started.Exists(node => fault.Suspects.Contains(node.Name));
+            if (mayBeNew) _say(LineOf(fault.Finding));
+            else NoteUnrepaired([fault.Finding]);
+        }
+
+        static bool AwaitsAccounts(ReplicaGroup group) => group.Copies.Append(group.Leader).Any(static node => node.AwaitsAccounts);
     }
 
     /// <summary>The line of a kept leader may name a finding already.</summary>

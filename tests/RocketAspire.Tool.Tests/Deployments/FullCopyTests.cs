@@ -272,6 +272,21 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_the_restart_that_starts_a_replica_leaves_its_accounts_to_the_set_up()
+    {
+        Leader.Users.Add("billing");
+        Second.Users.Add("billing");
+        var address = _nodes.Addresses["broker-a-n1"];
+        _nodes.Addresses["broker-a-n1"] = StubCluster.UnusedAddress();
+        _deployment.Started = node => _nodes.Addresses[node] = address;
+
+        Assert.StartsWith("1 started, 0 restarted; all nodes", await RestartAsync(), StringComparison.Ordinal);
+
+        var second = await Assert.ThrowsAsync<ToolException>(() => RestartAsync());
+        Assert.Matches("broker-a-n1 lacks 1 account .* setup.sh", second.Message);
+    }
+
+    [Fact]
     public async Task Brokers_that_store_no_accounts_themselves_can_be_restarted()
     {
         Leader.UsersAnswer = First.UsersAnswer = Second.UsersAnswer = ResponseCode.SystemError;

@@ -6,6 +6,7 @@ using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Accounts;
+using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
@@ -38,23 +39,16 @@ internal static class RenewalRules
             .FirstOrDefault();
     }
 
-    /// <summary>A forgotten <c>--host</c> would cut off the clients of other machines, so that takes a loopback address.</summary>
-    /// <exception cref="RocketMQSettingException">The address is missing, or can't serve a new cluster.</exception>
+    /// <summary>Without its <c>--host</c>, a Compose cluster would cut off the clients of other machines.</summary>
+    /// <exception cref="RocketMQSettingException">The folder's ports are open to them, and the request names no address.</exception>
     public static void CheckAdvertisedHost(PublishRequest request, FormerFolder folder)
     {
-        if (request.Target != PublishTarget.Compose) return;
-        if (request.Given.LastOrDefault(static one => one.Name == ClusterOptions.Host.Name) is { } given)
-        {
-            var closesNewCluster = request.AdvertisedHost is null && folder.Record is null && request.IsGiven(ClusterOptions.Publish);
-            if (!closesNewCluster) return;
-            throw new RocketMQSettingException($"--host: '{given.Value}' is not allowed; allowed with {request.Shown}: an address of this "
-                + "machine that containers reach too");
-        }
-
+        if (request.Target != PublishTarget.Compose || request.IsGiven(ClusterOptions.Host)) return;
         var broker = folder.Record?.Active.FirstOrDefault(static node => !node.IsNameServer);
         if (broker?.Settings.Get(BrokerConf.BrokerIP1.Name) is not { } host) return;
         // A user can also set that address, and keep the ports on loopback.
-        if (folder.TextOf("docker-compose.yml")?.Contains($"127.0.0.1:{broker.Port}:", StringComparison.Ordinal) == true) return;
+        var services = folder.TextOf(ComposePublisher.FileName) ?? "";
+        if (services.Contains($"127.0.0.1:{broker.Port}:", StringComparison.Ordinal)) return;
         throw new RocketMQSettingException(
             $"clients reach the folder's cluster at {host}; pass --host {host} again, or --host 127.0.0.1 to close it to other machines");
     }
