@@ -64,7 +64,7 @@ internal static class AccountOps
 
         // A request without a list leaves the list as it is.
         static (string, object?, object?) Same(string key, string? wanted, IEnumerable<string> shown) =>
-            string.IsNullOrEmpty(wanted) ? (key, null, null) : (key, Sorted(wanted.Split(',')), Sorted(shown));
+            string.IsNullOrEmpty(wanted) ? (key, null, null) : (key, Sorted(AccountRules.PermissionsIn(wanted)), Sorted(shown));
     }
 
     public static async Task<PlannedChange> DeleteAccountAsync(OperationContext call, string name)
@@ -101,8 +101,7 @@ internal static class AccountOps
         // A change that may close a leaked account reaches the other nodes, and then fails for those that lack it.
         var revokes = user is { Password: not null } or { UserStatus: UserInfo.Disable } or { UserType: UserInfo.Normal };
         if (!isNew && !revokes && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
-        if (isNew && lacking.Count > 0)
-            call.Note($"account {name} is new only on {string.Join(", ", lacking)}; the other nodes keep its secret");
+        if (isNew && lacking.Count > 0) call.NoteThat(Notes.NewOnSomeNodes, name, string.Join(", ", lacking));
         return OnAllNodes(call, name,
             () => call.Admin.Calls.OnAllNodesAsync(
                 $"{user} was not {(isNew ? "created" : "changed")} on all brokers", SaveAtAsync, call.Token),
@@ -187,11 +186,11 @@ internal static class AccountOps
             var nodes = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
             var (addresses, failure) = (nodes.Select(static one => one.Address).ToList(), $"account {name} was not changed on all brokers");
             await apply().ConfigureAwait(false);
-            if (IsOwn(call, name) && !readsAsOther) call.Note($"account {name} has changed itself, so it didn't read the result back");
+            if (IsOwn(call, name) && !readsAsOther) call.NoteThat(Notes.NotReadBack, name);
             else await ReadBack.CheckEachAsync(call, failure, addresses, check).ConfigureAwait(false);
         });
 
-    private static bool IsOwn(OperationContext call, string name) => call.Connection.Options.Credentials?.AccessKey == name;
+    public static bool IsOwn(OperationContext call, string name) => call.Connection.Options.Credentials?.AccessKey == name;
 
     /// <summary>Null: the brokers accept each account from this address.</summary>
     private static async Task<bool?> ExistsAsync(OperationContext call, string name) =>

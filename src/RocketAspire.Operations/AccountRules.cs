@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 
@@ -18,7 +20,7 @@ internal static class AccountRules
     {
         if (account.AccessKey.Length < ShortestKey || account.SecretKey is { Length: > 0 and < ShortestKey })
             throw Wrong(account.AccessKey, $"with ACL 1.0, name and secret need {ShortestKey} characters or more");
-        foreach (var rule in $"{account.TopicPerms},{account.GroupPerms}".Split(',', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var rule in PermissionsIn($"{account.TopicPerms},{account.GroupPerms}"))
         {
             if (rule.Split('=', StringSplitOptions.TrimEntries) is not [{ Length: > 0 }, var permission]
                 || !Permissions.Contains(permission))
@@ -27,6 +29,11 @@ internal static class AccountRules
             }
         }
     }
+
+    /// <summary>Writes the permissions of ACL 1.0 for a request. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
+    public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
+
+    public static string[] PermissionsIn(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     /// <exception cref="OperationException">Brokers with ACL 2.0 would refuse the policy.</exception>
     public static void Check(PolicyEntryInfo rule)
@@ -40,7 +47,7 @@ internal static class AccountRules
 
         if (rule.Actions.Except(Actions, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } action)
             throw Wrong(action, $"allowed are {string.Join(", ", Actions)}");
-        if (rule.SourceIps.FirstOrDefault(static one => !System.Net.IPAddress.TryParse(one.Split('/')[0], out _)) is { } source)
+        if (rule.SourceIps.FirstOrDefault(static one => !IsSource(one)) is { } source)
             throw Wrong(source, "write an address such as 10.0.0.1, or a network such as 10.0.0.0/24");
     }
 
@@ -75,6 +82,15 @@ internal static class AccountRules
     /// <summary>Brokers read the type in any case, and the name exactly.</summary>
     public static bool IsSameResource(string? one, string? other) =>
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase) && one?.Split(':', 2)[^1] == other?.Split(':', 2)[^1];
+
+    private static bool IsSource(string text)
+    {
+        var plain = text.Split('/')[0];
+        if (!IPAddress.TryParse(plain, out var address)) return false;
+        // .NET also takes 10.1 and 010.0.0.1 for addresses.
+        if (address.AddressFamily == AddressFamily.InterNetwork && address.ToString() != plain) return false;
+        return plain == text || IPNetwork.TryParse(text, out _);
+    }
 
     private static OperationException Wrong(string value, string advice) => new(Refusals.WrongValue, value, advice);
 }

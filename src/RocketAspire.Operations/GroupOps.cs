@@ -90,7 +90,7 @@ internal static class GroupOps
     public static async Task NoteClientsAsync(OperationContext call, string name)
     {
         if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
-            call.Note($"group {name} has connected clients; brokers that create groups on first use will create it again");
+            call.NoteThat(Notes.GroupComesBack, name);
     }
 
     /// <summary>Sends the writes and reads each master's table back.</summary>

@@ -47,7 +47,7 @@ internal static class LiteBrokers
             }
             catch (Exception e) when (Failures.IsTransport(e))
             {
-                call.Note($"{name} doesn't answer, so it is unknown whether it has {Lmq} and {MultiDispatch}");
+                call.NoteThat(Notes.SilentAboutLite, name, Lmq, MultiDispatch);
             }
         }
 
@@ -71,7 +71,7 @@ internal static class LiteBrokers
         }
         catch (RocketMQResponseException e) when (RefusedCodes.AreAboutAccount(e.Code, e.Remark))
         {
-            call.Note($"the account may not read the settings of {name}, so it is unknown whether it has {Lmq} and {MultiDispatch}");
+            call.NoteThat(Notes.HiddenAboutLite, name, Lmq, MultiDispatch);
             return null;
         }
     }

@@ -65,7 +65,7 @@ internal static class MessageOps
     {
         var isOwn = message.DeadLetterGroup is { } owner && (group ?? owner) == owner;
         var wasResent = isOwn && await new ResentCopies(call).HasAsync(message).ConfigureAwait(false);
-        if (wasResent) call.Note($"dead letter {message.Id} was resent before");
+        if (wasResent) call.NoteThat(Notes.ResentBefore, message.Id);
         var isFirst = isOwn && !wasResent;
         var send = group is null
             ? await SendCopyAsync(call, message, message.OriginalTopic, isFirst).ConfigureAwait(false)

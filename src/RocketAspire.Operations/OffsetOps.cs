@@ -17,8 +17,9 @@ internal static class OffsetOps
             .Select(static queue => new OffsetMove(queue.Key, queue.Value.ConsumerOffset, queue.Value.BrokerOffset))];
 
     /// <summary>Makes the group continue at a store time; null skips the backlog. The result is the new offset of each queue.</summary>
+    /// <param name="ends">Those of an earlier preview; null for the present ones. Later messages are not skipped.</param>
     public static async Task<PlannedChange<IReadOnlyList<OffsetMove>, IReadOnlyDictionary<MessageQueue, long>>> ResetAsync(
-        OperationContext call, string topic, string group, DateTimeOffset? time)
+        OperationContext call, string topic, string group, DateTimeOffset? time, QueueEnds? ends = null)
     {
         var route = await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
         var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
@@ -41,11 +42,15 @@ internal static class OffsetOps
                 throw new OperationException(Refusals.ResetsOnlyWriteQueues, queues.BrokerName, group);
         }
 
+        ends ??= await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
         return new(MovesAsync, ApplyAsync);
 
-        async Task<IReadOnlyList<OffsetMove>> MovesAsync() =>
-            await FewAtATime.SelectAsync(await BacklogAsync(call, group, topic).ConfigureAwait(false), SearchAsync, call.Token)
-                .ConfigureAwait(false);
+        async Task<IReadOnlyList<OffsetMove>> MovesAsync()
+        {
+            var backlog = await BacklogAsync(call, group, topic).ConfigureAwait(false);
+            var moves = await FewAtATime.SelectAsync(backlog, SearchAsync, call.Token).ConfigureAwait(false);
+            return isLite ? moves : [.. moves.Select(ends.Limit)];
+        }
 
         async Task<OffsetMove> SearchAsync(OffsetMove move) => time is not { } at ? move : move with
         {
@@ -57,17 +62,36 @@ internal static class OffsetOps
         {
             var moves = await MovesAsync().ConfigureAwait(false);
             var offsets = new Dictionary<MessageQueue, long>();
-            await AdminCalls.OnEachAsync($"group {group} was not moved on all brokers",
-                [.. route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName))], async master =>
-                {
-                    var own = moves.Where(move => MasterOf(route, move.Queue) == master).ToList();
-                    var moved = await ResetAtAsync(call, master, (topic, group, time), own, isOnline).ConfigureAwait(false);
-                    lock (offsets)
-                        foreach (var (queue, offset) in moved) offsets[queue] = offset;
-                }).ConfigureAwait(false);
+            var brokers = route.QueueDatas.Select(static one => one.BrokerName).ToDictionary(name => Lookup.MasterOf(route, name));
+            await AdminCalls.OnEachAsync($"group {group} was not moved on all brokers", [.. brokers.Keys], async master =>
+            {
+                var own = moves.Where(move => move.Queue.BrokerName == brokers[master]).ToList();
+                var moved = await MoveAtAsync(master, brokers[master], own).ConfigureAwait(false);
+                lock (offsets)
+                    foreach (var (queue, offset) in moved) offsets[queue] = offset;
+            }).ConfigureAwait(false);
             var made = moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) }).ToList();
             await ConfirmAsync(call, group, made, isOnline).ConfigureAwait(false);
             return offsets.Count > 0 ? offsets : throw new OperationException(Refusals.NoOffsets, group);
+        }
+
+        async Task<IReadOnlyDictionary<MessageQueue, long>> MoveAtAsync(string master, string broker, List<OffsetMove> moves)
+        {
+            var reset = new OffsetReset(call.Admin.Calls, topic, group, time, maySkip: true);
+            // A time before the last message means the same offsets, whatever has arrived since.
+            if (time < ends.After(broker)) return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
+            var setsQueues = await ResetsSingleQueuesAsync(call, master).ConfigureAwait(false);
+            if (!isLite && (setsQueues || !isOnline))
+            {
+                foreach (var (queue, _, offset) in moves)
+                    await reset.SetAsync(master, queue, offset, asksBroker: setsQueues, call.Token).ConfigureAwait(false);
+                return reset.Offsets;
+            }
+
+            // Only a time is left to spare newer messages. Brokers of 4.9 then take the nearest message, which may be the last old one.
+            var now = await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            if (now.Total(broker) > ends.Total(broker)) reset = new(call.Admin.Calls, topic, group, ends.After(broker), maySkip: true);
+            return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
         }
     }
 
@@ -156,12 +180,10 @@ internal static class OffsetOps
     }
 
     private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(
-        OperationContext call, string master, (string Topic, string Group, DateTimeOffset? Time) what, List<OffsetMove> moves,
-            bool isOnline)
+        OperationContext call, string master, string group, OffsetReset reset, List<OffsetMove> moves, bool isOnline)
     {
         try
         {
-            var reset = new OffsetReset(call.Admin.Calls, what.Topic, what.Group, what.Time, true);
             await reset.RunAsync(master, call.Token).ConfigureAwait(false);
             return reset.Offsets;
         }
@@ -169,11 +191,7 @@ internal static class OffsetOps
         {
             // Brokers of 4.9 refuse a group that has no offsets yet.
             foreach (var (queue, _, offset) in moves)
-            {
-                await call.Admin.Groups.SetOffsetAsync(master, what.Topic, queue.QueueId, what.Group, offset, call.Token)
-                    .ConfigureAwait(false);
-            }
-
+                await call.Admin.Groups.SetOffsetAsync(master, queue.Topic, queue.QueueId, group, offset, call.Token).ConfigureAwait(false);
             return moves.ToDictionary(static one => one.Queue, static one => one.To);
         }
     }
@@ -185,7 +203,7 @@ internal static class OffsetOps
         if (open.Count == 0 || await ReadBack.UntilAsync(call, FirstUnmovedAsync).ConfigureAwait(false) is not { } stays) return;
         if (!isOnline)
             throw new OperationException(Refusals.NotInForce, stays.Queue.BrokerName, $"offset[{stays.Queue.QueueId}]", $"{stays.From}");
-        call.Note($"the clients of group {group} got the new offsets, but the brokers don't show them yet; Java's clients take 10 seconds");
+        call.NoteThat(Notes.OffsetsAreLate, group);
 
         async Task<OffsetMove?> FirstUnmovedAsync()
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 
@@ -13,8 +14,15 @@ internal record OperationContext(
     /// <summary>Receives what a user should know about a change that succeeds. It is called on any thread.</summary>
     public Action<string> Note { get; init; } = static _ => { };
 
+    /// <summary>Returns one of <see cref="Notes"/> in the user's language.</summary>
+    public Func<string, string> Translate { get; init; } = static text => text;
+
     /// <summary>Called on any thread after each write or deletion of a change that has many.</summary>
     public Action Advance { get; init; } = static () => { };
+
+    /// <param name="note">One of <see cref="Notes"/>.</param>
+    /// <param name="values">The values of its placeholders.</param>
+    public void NoteThat(string note, params string[] values) => Note(string.Format(CultureInfo.InvariantCulture, Translate(note), values));
 
     /// <summary>Reads the cluster's brokers and gaps. The caller decides what the gaps mean for it.</summary>
     public Task<BrokerView> ViewAsync() => Admin.Views.ReadAsync(Token);

@@ -145,7 +145,7 @@ internal static class TopicOps
         await Writer.WriteAsync(call, failure, writes).ConfigureAwait(false);
         var late = writes.GroupBy(static one => one.Master.Address).SelectMany(static same => same.TakeLast(AwaitedRoutes)).ToList();
         if (await ReadBack.UntilAsync(call, FirstLateAsync).ConfigureAwait(false) is { } first)
-            call.Note($"the name servers don't show the change of topic {first.After.TopicName} yet; brokers tell them within 30 seconds");
+            call.NoteThat(Notes.RouteIsLate, first.After.TopicName);
 
         async Task<TopicWrite?> FirstLateAsync()
         {
@@ -169,11 +169,7 @@ internal static class TopicOps
             var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
             if (!nodes.Any(node => node.BrokerName == master.BrokerName && !node.IsMaster)) continue;
             var release = await BrokerRelease.ExactAsync(call.Connection, master.Address, call.Token).ConfigureAwait(false);
-            if (release?.FailsToCopyKinds == true)
-            {
-                call.Note(
-                    $"slaves of RocketMQ 5.3.2 and 5.3.3, as those of {master.BrokerName}, lose topics when one has a kind or attribute");
-            }
+            if (release?.FailsToCopyKinds == true) call.NoteThat(Notes.SlavesLoseTopics, master.BrokerName);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
         {
             release.Demand(FirstReleaseWith(name, value), $"{name}={value}");
             if (release.Is50 || !changed.Remove(name) || value == "NORMAL") continue;
-            call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take each kind");
+            call.NoteThat(Notes.StoresNoKind, release.Broker.BrokerName);
         }
 
         return new(release.Broker, before, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });

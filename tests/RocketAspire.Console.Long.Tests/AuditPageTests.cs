@@ -19,14 +19,11 @@ public sealed class AuditPageTests
         await using (var services = await ConsoleServices.StartAsync(data.Cluster.NameServers, folder["data"]))
         {
             var known = (await data.Cluster.Admin.Topics.ListAsync(Ct)).Single(static topic => topic.Name == "payments").Configs;
-            await services.Actions.SaveTopicAsync(known.Values.First() with { ReadQueueNums = 6, WriteQueueNums = 6 }, null, known);
-            await Assert.ThrowsAnyAsync<Exception>(() => services.Actions.SaveTopicAsync(known.Values.First(), null, known));
-            // The broker lacks this setting. The log records the refused change too, and hides its value.
-            await Assert.ThrowsAsync<OperationException>(() => services.Actions.SaveBrokerConfigAsync(
-                data.Cluster.Address(),
-                new Dictionary<string, string> { ["tls.server.keyPassword"] = "hush" },
-                new Dictionary<string, string> { ["tls.server.keyPassword"] = "old" }
-            ));
+            await services.Topics.Update("payments", known, new(ReadQueues: 6, WriteQueues: 6)).SaveAsync();
+            await Assert.ThrowsAsync<OperationException>(services.Topics.Update("payments", known, new(WriteQueues: 7)).SaveAsync);
+            // The broker lacks this setting. The log records the refused change too, without its value.
+            await Assert.ThrowsAsync<OperationException>(
+                services.Brokers.Set("broker-a", data.Cluster.Address(), "tls.server.keyPassword", "old", "hush").SaveAsync);
         }
 
         var lines = await File.ReadAllLinesAsync(Assert.Single(Directory.GetFiles(folder["data"], "audit-*.jsonl")), Ct);
@@ -37,7 +34,7 @@ public sealed class AuditPageTests
         Assert.StartsWith("read queues 6", entry.GetProperty("after").GetString(), StringComparison.Ordinal);
         Assert.False(entry.TryGetProperty("problem", out _));
         var refused = JsonDocument.Parse(lines[1]).RootElement.GetProperty("problem").GetString();
-        Assert.Contains("has changed since", refused, StringComparison.Ordinal);
+        Assert.Contains("no consumer reads", refused, StringComparison.Ordinal);
         Assert.DoesNotContain("hush", lines[2], StringComparison.Ordinal);
 
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--data", folder["data"]);

@@ -23,7 +23,7 @@ public sealed class AclTests
         "org.apache.rocketmq.acl.common.AclException: No default permission for topic:orders",
         "the account has no permission for topic:orders"
     )]
-    [InlineData("User:alice is not found.", "brokers don't know the account alice")]
+    [InlineData("User:alice is not found.", "brokers don't know the user, or it is disabled: alice")]
     [InlineData("check signature failed.", "wrong secret key for account")]
     [InlineData("the broker is busy", null)]
     public void Refusals_of_all_releases_are_understood(string remark, string? expected) =>

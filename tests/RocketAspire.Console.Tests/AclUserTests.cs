@@ -28,11 +28,13 @@ public sealed class AclUserTests
         var admin = new RocketMQAdmin(connection, new() { Expected = static () => [new("broker-b")] });
         var call = new OperationContext(connection, admin, admin, "tests", Ct);
         PolicyEntryInfo[] rules = [new("Topic:kept", ["Pub"], [], AclInfo.Allow), new("Topic:removed", ["Pub"], [], AclInfo.Allow)];
-        var creation = new UserEdit(new("shop", "the-shops-secret", UserInfo.Normal), rules, [], null);
-        await Assert.ThrowsAsync<RocketMQPartialChangeException>(() => creation.SaveAsync(call));
-        var edit = creation with { Custom = [rules[0]], Before = new("shop", false, false, rules, [], [], false) };
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers, account: new(Account[1], Account[3]));
+        var user = new UserRow("shop", false, false, rules, [], []);
+        var creation = await console.Users.PlanAsync(call, new(null, user, "the-shops-secret"));
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(creation.ApplyAsync);
+        var edit = await console.Users.PlanAsync(call, new(user, user with { Custom = [rules[0]] }));
 
-        await Assert.ThrowsAsync<RocketMQPartialChangeException>(() => edit.SaveAsync(call));
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(edit.ApplyAsync);
 
         Assert.Equal("Topic:kept", Assert.Single(await AccountOps.RulesAsync(call, cluster.Address(), "shop", null)).Resource);
     }

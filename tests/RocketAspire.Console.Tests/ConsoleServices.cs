@@ -1,8 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Audit;
+using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
-using RocketAspire.Console.Offsets;
+using RocketAspire.Console.Text;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -25,7 +29,6 @@ internal sealed class ConsoleServices : IAsyncDisposable
             Audit,
             NullLogger<ClusterActions>.Instance
         );
-        Offsets = new OffsetActions(Actions, Gateway, Audit);
     }
 
     public ClusterGateway Gateway => _cluster.Gateway;
@@ -36,20 +39,47 @@ internal sealed class ConsoleServices : IAsyncDisposable
 
     public ClusterActions Actions { get; }
 
-    public OffsetActions Offsets { get; }
+    public Preferences Texts { get; } = new();
+
+    public TopicChanges Topics => new(Actions, Gateway, Texts);
+
+    public GroupChanges Groups => new(Actions, Gateway, Texts);
+
+    public OffsetChanges Offsets => new(Actions, Gateway, Texts, Audit);
+
+    public BrokerChanges Brokers => new(Actions, Gateway, Texts);
+
+    public MessageChanges Messages => new(Actions, Gateway, Texts);
+
+    public UserChanges Users => new(Actions, Gateway, Texts);
+
+    public AccountChanges Accounts => new(Actions, Gateway, Texts);
 
     /// <summary>Starts polling and waits for the first result.</summary>
-    public static async Task<ConsoleServices> StartAsync(string nameServers, string? folder = null)
+    public static async Task<ConsoleServices> StartAsync(string nameServers, string? folder = null, AclCredentials? account = null)
     {
-        var services = new ConsoleServices(new ConsoleOptions { NameServers = nameServers.Split(';'), DataFolder = folder });
+        var services = new ConsoleServices(new() { NameServers = nameServers.Split(';'), DataFolder = folder, Credentials = account });
         await services._cluster.StartAsync();
         await Eventually.TrueAsync("the first poll", () => services.Poller.Current.Groups.Count > 0);
         return services;
+    }
+
+    /// <summary>Sends messages as an application does, and waits until the queues show those without a delay.</summary>
+    public async Task SendAsync(string topic, int count, TimeSpan? delay = null)
+    {
+        var expected = await StoredAsync() + (delay is null ? count : 0);
+        var message = new RocketMQMessage(topic, "x"u8.ToArray()) { DeliverAfter = delay };
+        var send = await MessageOps.SendAsync(Gateway.Context, message);
+        for (var i = 0; i < count; i++) await send.ApplyAsync();
+        await Eventually.TrueAsync("the messages in their queues", async () => await StoredAsync() == expected);
+
+        async Task<long> StoredAsync() => (await TopicOps.QueuesAsync(Gateway.Context, topic)).Sum(static one => one.To);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _cluster.StopAsync();
         await _users.DisposeAsync();
+        Audit.Dispose();
     }
 }

@@ -39,11 +39,4 @@ public sealed class ListTests
         Assert.InRange(read.Count * 2, 5000, 6120);
         Assert.Equal(1000, read.Distinct().Count());
     }
-
-    [Fact]
-    public void The_audit_log_gets_no_password_of_a_broker() =>
-        Assert.Equal(
-            "innerClientAuthenticationCredentials=******, metricsGrpcExporterHeader=******, fileReservedTime=48",
-            AuditText.Describe(
-                [new("innerClientAuthenticationCredentials", "x"), new("metricsGrpcExporterHeader", "y"), new("fileReservedTime", "48")]));
 }

@@ -1,37 +1,11 @@
-using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Tests;
 
 /// <summary>What the forms read and refuse.</summary>
 public sealed class MessageFormTests
 {
-    [Fact]
-    public void The_error_for_a_concurrent_edit_names_the_difference()
-    {
-        Dictionary<string, TopicConfig> none = [],
-            before =
-                new()
-                {
-                    ["a"] = new() { TopicName = "t", ReadQueueNums = 4 },
-                    ["b"] = new() { TopicName = "t" },
-                };
-        Dictionary<string, TopicConfig> after = new(before) { ["a"] = before["a"] with { ReadQueueNums = 8 } };
-
-        Assert.Null(EditGuard.Difference(before, new Dictionary<string, TopicConfig>(before), EditGuard.Describe));
-        Assert.Null(EditGuard.Difference(none, null, EditGuard.Describe));
-        Assert.Contains("deleted", EditGuard.Difference(before, null, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains("created", EditGuard.Difference(none, before, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains("on a it was read queues 4", EditGuard.Difference(before, after, EditGuard.Describe), StringComparison.Ordinal);
-        Assert.Contains(
-            "on b it was missing",
-            EditGuard.Difference(new Dictionary<string, TopicConfig> { ["a"] = before["a"] }, before, EditGuard.Describe),
-            StringComparison.Ordinal
-        );
-    }
-
     [Theory]
     [InlineData("abc", 0)]
     [InlineData("polygenelubricants", 8)]

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Console.Offsets;
+using RocketAspire.Console.Changes;
 using RocketAspire.Operations;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -67,9 +67,8 @@ public sealed class OffsetTests
         );
         if (!isOnline) await consumer.DisposeAsync();
 
-        var preview = await services.Offsets.PreviewAsync(Topic, group, DateTimeOffset.UnixEpoch);
+        var preview = (await services.Offsets.Reset(Topic, group, DateTimeOffset.UnixEpoch).ConfirmAsync()).Moves!;
         Assert.Equal((0, 40), (preview.Sum(static move => move.Skipped), preview.Sum(static move => move.Repeated)));
-        await services.Offsets.ResetAsync(Topic, group, DateTimeOffset.UnixEpoch);
         if (isOnline) await Eventually.TrueAsync("all are delivered again", () => Volatile.Read(ref got) >= 80);
         else Assert.Equal(40, (await data.Cluster.Admin.Groups.GetProgressAsync(group, Topic, Ct)).Backlog);
 
@@ -84,11 +83,8 @@ public sealed class OffsetTests
                 Volatile.Read(ref got) >= 88 && (await data.Cluster.Admin.Groups.GetProgressAsync(group, Topic, Ct)).Backlog == 0
             );
         }
-        var last = services.Offsets.LastChange(Topic, group);
-        Assert.NotNull(last);
-        var undo = await services.Offsets.PreviewUndoAsync(Topic, group, last);
+        var undo = (await services.Offsets.Undo(Topic, group).ConfirmAsync()).Moves!;
         Assert.Equal(isOnline ? (0, 8) : (40, 0), (undo.Sum(static move => move.Skipped), undo.Sum(static move => move.Repeated)));
-        await services.Offsets.UndoAsync(Topic, group, last);
         if (isOnline) await Eventually.TrueAsync("the new ones are delivered again", () => Volatile.Read(ref got) == 96);
         else Assert.Equal(8, (await data.Cluster.Admin.Groups.GetProgressAsync(group, Topic, Ct)).Backlog);
         Assert.Equal(2, services.Audit.Entries.Count);

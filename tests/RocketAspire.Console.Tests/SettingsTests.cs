@@ -5,13 +5,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Audit;
+using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
-using RocketAspire.Console.Offsets;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Timelines;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Tests;
@@ -71,6 +70,7 @@ public sealed partial class SettingsTests
         var texts = Directory
             .EnumerateFiles(Path.Combine(ConsoleProcess.Sources, "Components"), "*.razor", SearchOption.AllDirectories)
             .Concat(Directory.EnumerateFiles(Path.Combine(ConsoleProcess.Sources, "Alerts")))
+            .Concat(Directory.EnumerateFiles(Path.Combine(ConsoleProcess.Sources, "Changes")))
             .SelectMany(static file => Text().Matches(File.ReadAllText(file)).Select(static match => match.Groups[1].Value));
         var kinds = Enum.GetNames<TopicKind>().Concat(Enum.GetNames<TrackState>()).Concat(OperationTexts);
 
@@ -104,6 +104,7 @@ public sealed partial class SettingsTests
     {
         var sources = Directory
             .EnumerateFiles(ConsoleProcess.Sources, "*Actions.cs", SearchOption.AllDirectories)
+            .Concat(Directory.EnumerateFiles(Path.Combine(ConsoleProcess.Sources, "Changes"), "*Changes.cs"))
             .Select(File.ReadAllText)
             .ToList();
 
@@ -166,7 +167,7 @@ public sealed partial class SettingsTests
             TimeProvider.System,
             NullLogger<ClusterPoller>.Instance
         );
-        var audit = new AuditLog(options, TimeProvider.System, NullLogger<AuditLog>.Instance);
+        using var audit = new AuditLog(options, TimeProvider.System, NullLogger<AuditLog>.Instance);
         var actions = new ClusterActions(
             options,
             new CurrentUser(users, new EndedSessions()),
@@ -175,39 +176,38 @@ public sealed partial class SettingsTests
             audit,
             NullLogger<ClusterActions>.Instance
         );
-        var offsets = new OffsetActions(actions, gateway, audit);
-        Func<Task>[] changes =
+        var texts = new Preferences();
+        PendingChange[] changes =
         [
-            () => actions.SaveTopicAsync(new TopicConfig { TopicName = "a" }, null, new Dictionary<string, TopicConfig>()),
-            () => actions.DeleteTopicAsync("a"),
-            () =>
-                actions.SaveGroupAsync(new SubscriptionGroupConfig { GroupName = "a" }, new Dictionary<string, SubscriptionGroupConfig>()),
-            () => actions.DeleteGroupAsync("a"),
-            () => offsets.ResetAsync("a", "b", null),
-            () => actions.SaveBrokerConfigAsync("127.0.0.1:1", new Dictionary<string, string>()),
-            () => actions.SetWritableAsync("a", false),
-            () => actions.SendAsync(new RocketMQMessage("a", new byte[1])),
-            () => actions.SwitchAsync(new ClusterTarget(["127.0.0.1:2"])),
-            () => actions.RemoveNameServerAsync("127.0.0.1:1"),
-            () => actions.SaveAccountAsync(new() { AccessKey = "a" }),
-            () => actions.DeleteAccountAsync("a"),
-            () => actions.SetWhiteAddressesAsync(["*"]),
+            new TopicChanges(actions, gateway, texts).Delete("a"),
+            new GroupChanges(actions, gateway, texts).Create("a", new()),
+            new OffsetChanges(actions, gateway, texts, audit).Reset("a", "b", null),
+            new BrokerChanges(actions, gateway, texts).ResumeWrites("a"),
+            new MessageChanges(actions, gateway, texts).Send(new RocketMQMessage("a", new byte[1]), static _ => { }),
+            new UserChanges(actions, gateway, texts).Delete("a"),
+            new AccountChanges(actions, gateway, texts).SetWhiteAddresses(["*"]),
         ];
 
-        foreach (var change in changes) await Assert.ThrowsAsync<ReadOnlyException>(change);
+        foreach (var change in changes)
+        {
+            await Assert.ThrowsAsync<ReadOnlyException>(change.PreviewAsync);
+            await Assert.ThrowsAsync<ReadOnlyException>(change.TryApplyAsync);
+        }
+
         Assert.Equal(["127.0.0.1:1"], gateway.NameServers);
         Assert.Empty(audit.Entries);
         await gateway.CloseAsync();
     }
 
     private static IEnumerable<string> OperationTexts =>
-        typeof(Refusals).GetFields().Concat(typeof(EventTexts).GetFields()).Select(static one => (string)one.GetValue(null)!);
+        new[] { typeof(Refusals), typeof(Notes), typeof(EventTexts) }
+            .SelectMany(static type => type.GetFields()).Select(static one => (string)one.GetValue(null)!);
 
     [GeneratedRegex("""\b[Ll]\["([^"]+)"\]""")]
     private static partial Regex Text();
 
     /// <summary>Actions are past participles: Topic deleted.</summary>
-    [GeneratedRegex("\"([A-Z][a-z]+ [a-z ]*(?:ed|sent|again|account changed|on request))\"")]
+    [GeneratedRegex("\"([A-Z][a-z]+ [a-z ]*(?:ed|sent|reset|undone|again|account changed|on request))\"")]
     private static partial Regex ActionName();
 
     /// <summary>Matches literals that begin in lower case and contain a blank, except interpolated ones.</summary>

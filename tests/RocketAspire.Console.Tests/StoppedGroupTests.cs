@@ -15,12 +15,12 @@ public sealed class StoppedGroupTests
         await SeeAndStopAsync(cluster, data.Path);
         await using var console = await ConsoleServices.StartAsync(cluster.NameServers, data.Path);
 
-        var refusal = await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => console.Actions.DeleteTopicAsync(topic));
+        var refusal = await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => console.Topics.Delete(topic).ConfirmAsync());
         Assert.Equal("broker-b", refusal.BrokerName);
         await Eventually.TrueAsync("the gap in the figures", () => console.Poller.Current.Unread is ["broker-b"]);
 
         console.Actions.ForgetGroup("broker-b");
-        await console.Actions.DeleteTopicAsync(topic);
+        await console.Topics.Delete(topic).ConfirmAsync();
         await Eventually.TrueAsync("whole figures", () => console.Poller.Current is { Groups: [_], Unread: [] });
     }
 

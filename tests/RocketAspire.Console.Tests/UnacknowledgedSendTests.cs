@@ -16,12 +16,12 @@ public sealed class UnacknowledgedSendTests
         await server.CreateTopicAsync("Orders", queues: 1, cancellationToken: Ct);
         await using var console = await ConsoleServices.StartAsync(server.ConnectionString);
         var message = new RocketMQMessage("Orders", "x"u8.ToArray());
-        await console.Actions.SendAsync(message);
+        await console.Messages.Send(message, static _ => { }).SaveAsync();
         var record = await MessageFinder.ReadQueueAsync(console.Gateway.Context, server.Broker.Address, ("Orders", 0), 0, 1).FirstAsync(Ct);
         var messages = new MessageActions(console.Actions, console.Gateway, new(TimeProvider.System));
         await server.Brokers[1].StopAsync();
 
-        var send = await Assert.ThrowsAsync<OperationException>(() => console.Actions.SendAsync(message));
+        var send = await Assert.ThrowsAsync<OperationException>(() => console.Messages.Send(message, static _ => { }).SaveAsync());
         var resend = await Assert.ThrowsAsync<OperationException>(() => messages.ResendAsync(record, ResendTarget.Topic, again: false, Ct));
 
         Assert.All([send, resend], static failure => Assert.Equal(Refusals.NotAcknowledged, failure.Refusal));

@@ -61,6 +61,28 @@ public sealed class ConsentTests : IAsyncLifetime
         Assert.Equal(deletes, await _server.Admin.GetRouteAsync("Orders", Ct) is null);
     }
 
+    [Theory]
+    [InlineData("offset reset parcels Orders --to end", 1)]
+    [InlineData("topic delete Orders", 2)]
+    public async Task Messages_that_arrive_during_the_question_are_not_lost_without_another(string line, int questions)
+    {
+        var asked = 0;
+
+        var run = await ToolRun.OfAsync(
+            host => host with { IsTerminal = true, ReadLine = SendAndAgree }, [.. line.Split(' '), "-n", _server.ConnectionString]);
+
+        Assert.Equal((0, questions), (run.ExitCode, asked));
+        if (questions == 1) Assert.Equal(1, (await _server.Admin.Groups.GetProgressAsync("parcels", "Orders", Ct)).Backlog);
+        else Assert.Contains("Messages still arrive", run.Errors, StringComparison.Ordinal);
+
+        string SendAndAgree()
+        {
+            asked++;
+            DoneAsync("message send Orders x").GetAwaiter().GetResult();
+            return "y";
+        }
+    }
+
     [Fact]
     public async Task A_delayed_message_is_unread_and_keeps_its_queue()
     {

@@ -27,10 +27,8 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
                 return;
             foreach (var (queue, current, target) in await TargetsAsync(address, stats, cancellationToken).ConfigureAwait(false))
             {
-                var single = _header with { QueueId = queue.QueueId, Offset = target };
                 if (target == current) Offsets[queue] = current;
-                else if (!await TryAskAsync(address, single, cancellationToken).ConfigureAwait(false))
-                    await StoreAsync(address, queue, target, cancellationToken).ConfigureAwait(false);
+                else await SetAsync(address, queue, target, asksBroker: true, cancellationToken).ConfigureAwait(false);
             }
         }
         else if (!await TryAskAsync(address, _header, cancellationToken).ConfigureAwait(false))
@@ -43,6 +41,15 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
                 else await StoreAsync(address, queue, target, cancellationToken).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Moves one queue to an offset.</summary>
+    /// <param name="asksBroker">The broker resets single queues. Otherwise, the group must have no clients.</param>
+    public async Task SetAsync(string address, WireQueue queue, long offset, bool asksBroker, CancellationToken cancellationToken)
+    {
+        var single = _header with { QueueId = queue.QueueId, Offset = offset };
+        if (asksBroker && await TryAskAsync(address, single, cancellationToken).ConfigureAwait(false)) return;
+        await StoreAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Brokers of 5.x move offsets forward although the request forbids it. They can reset single queues instead.</summary>

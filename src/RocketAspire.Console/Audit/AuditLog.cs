@@ -10,7 +10,7 @@ namespace RocketAspire.Console.Audit;
 /// <summary>
 /// Stores who changed what. Each month has a file with one JSON object per line, which the console never deletes. Thread-safe.
 /// </summary>
-public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<AuditLog> logger)
+public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<AuditLog> logger) : IDisposable
 {
     /// <summary>The number of changes that the page shows. The files contain all.</summary>
     public const int MaxShown = 2000;
@@ -22,8 +22,11 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
 
     private const int Attempts = 20;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
+    private readonly Queue<AuditEntry> _unwritten = [];
+    private ITimer? _retry;
     private List<AuditEntry>? _entries;
     private bool _isCut;
 
@@ -32,6 +35,9 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
 
     /// <summary>The folder of the files; null: the console remembers the changes until it stops.</summary>
     public string? Folder => options.DataFolder;
+
+    /// <summary>Why the last changes are not in a file yet; else null. The log keeps them and tries again.</summary>
+    public string? Problem { get; private set; }
 
     /// <summary>The last changes, the newest first.</summary>
     public IReadOnlyList<AuditEntry> Entries
@@ -48,12 +54,6 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         lock (_gate) return new([.. Entries.Where(selects)], _isCut);
     }
 
-    /// <summary>Returns the last change that a condition selects; null without one.</summary>
-    public AuditEntry? Last(Predicate<AuditEntry> selects)
-    {
-        lock (_gate) return Loaded().FindLast(selects);
-    }
-
     public void Add(string? user, string cluster, Change change, string? problem = null)
     {
         var entry = new AuditEntry(time.GetUtcNow(), user, cluster, change.Action, change.Subject, change.Before, change.After, problem);
@@ -62,10 +62,20 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
             var entries = Loaded();
             entries.Add(entry);
             Trim(entries);
-            if (Folder is { } folder) Write(Path.Combine(folder, FileOf(entry.At)), entry);
+            if (Folder is not null) _unwritten.Enqueue(entry);
+            WriteAll();
         }
 
         Changed?.Invoke();
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            WriteAll();
+            _retry?.Dispose();
+        }
     }
 
     /// <summary>The files, the oldest first.</summary>
@@ -125,32 +135,49 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         return entries;
     }
 
-    /// <summary>Consoles of several clusters may share the folder, so each locks the file while it writes a line.</summary>
-    private void Write(string path, AuditEntry entry)
+    private void WriteAll()
+    {
+        lock (_gate)
+        {
+            _retry?.Dispose();
+            try
+            {
+                for (; _unwritten.TryPeek(out var entry); _unwritten.Dequeue()) Write(Folder!, entry);
+                Problem = null;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                if (Problem is null) Log.AuditNotKept(logger, e.Message.ReplaceLineEndings(" "));
+                Problem = e.Message;
+                _retry = time.CreateTimer(_ => WriteAll(), null, RetryAfter, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private static void Write(string folder, AuditEntry entry)
     {
         var line = Encoding.UTF8.GetBytes(JsonSerializer.Serialize(entry, AuditJson.Readable.AuditEntry) + "\n");
+        Directory.CreateDirectory(folder);
+        using var turn = WaitForTurn(folder);
+        using var file = new FileStream(Path.Combine(folder, FileOf(entry.At)), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        file.Seek(-Math.Min(file.Length, 1), SeekOrigin.End);
+        // A line that a full disk has cut must not take the new one with it.
+        if (file.ReadByte() is >= 0 and not '\n') file.WriteByte((byte)'\n');
+        file.Write(line);
+    }
+
+    /// <summary>Consoles may share the folder. They lock a file of its own, because a reader of the log would block its lock.</summary>
+    private static FileStream WaitForTurn(string folder)
+    {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-                file.Seek(-Math.Min(file.Length, 1), SeekOrigin.End);
-                // A line that a full disk has cut must not take the new one with it.
-                if (file.ReadByte() is >= 0 and not '\n') file.WriteByte((byte)'\n');
-                file.Write(line);
-                return;
+                return new(Path.Combine(folder, "audit.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            catch (IOException) when (attempt < Attempts)
             {
-                if (attempt < Attempts && e is IOException)
-                {
-                    Thread.Sleep(Pause);
-                    continue;
-                }
-
-                Log.AuditNotKept(logger, e.Message.ReplaceLineEndings(" "));
-                return;
+                Thread.Sleep(Pause);
             }
         }
     }

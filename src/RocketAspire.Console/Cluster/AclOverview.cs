@@ -65,6 +65,9 @@ public sealed record AclOverview(IReadOnlyList<BrokerAcl> Brokers, IReadOnlyList
     /// <summary>Whether a broker has accounts of ACL 1.0, which can be changed.</summary>
     public bool HasAccounts => Brokers.Any(static broker => broker.State is AclState.AccountsListed or AclState.AccountsHidden);
 
+    /// <summary>Whether a broker shows neither its accounts nor the addresses that need none.</summary>
+    public bool HidesAccounts => Brokers.Any(static broker => broker.State == AclState.AccountsHidden);
+
     /// <summary>Whether a broker has users of ACL 2.0, which can be changed.</summary>
     public bool HasUsers => Brokers.Any(static broker => broker.State == AclState.UsersAndPolicies);
 
@@ -77,7 +80,7 @@ public sealed record AclOverview(IReadOnlyList<BrokerAcl> Brokers, IReadOnlyList
                     .Select(node => ReadAsync(gateway, node, users))
             )
             .ConfigureAwait(false);
-        return new(brokers, BrokerUsers.Rows([.. users.OrderBy(static broker => broker.Address, StringComparer.Ordinal)]));
+        return new(brokers, BrokerUsers.Rows(users));
     }
 
     private static async Task<BrokerAcl> ReadAsync(ClusterGateway gateway, BrokerState node, ConcurrentBag<BrokerUsers> users)

@@ -37,6 +37,8 @@ public sealed partial record AclRefusal(string Reason, string Subject, string Ad
         }
         if (Unknown().Match(remark) is { Success: true } unknown)
             return new("brokers don't know the account", First(unknown), "check the access key, or add the account to their plain_acl.yml");
+        if (UnknownUser().Match(remark) is { Success: true } user)
+            return new("brokers don't know the user, or it is disabled:", First(user), "check the name, or use another super user to enable it");
         if (Signature().Match(remark) is { Success: true } signature)
             return new("wrong secret key for account", First(signature), "check the secret key; letter case matters");
         if (NeedAdmin().Match(remark) is { Success: true } admin)
@@ -49,11 +51,11 @@ public sealed partial record AclRefusal(string Reason, string Subject, string Ad
     private static string First(Match match) =>
         match.Groups.Cast<Group>().Skip(1).FirstOrDefault(static group => group.Success)?.Value ?? "";
 
-    [GeneratedRegex(
-        @"No acl config for ([^\s,]+)|No PlainAccessResource for accessKey=([^\s,]+)|User:(\S+) is (?:not found|disabled)",
-        RegexOptions.IgnoreCase
-    )]
+    [GeneratedRegex(@"No acl config for ([^\s,]+)|No PlainAccessResource for accessKey=([^\s,]+)", RegexOptions.IgnoreCase)]
     private static partial Regex Unknown();
+
+    [GeneratedRegex(@"User:(\S+) is (?:not found|disabled)", RegexOptions.IgnoreCase)]
+    private static partial Regex UnknownUser();
 
     [GeneratedRegex(@"Check signature failed(?: for accessKey=([^\s,]+))?|check signature failed", RegexOptions.IgnoreCase)]
     private static partial Regex Signature();

@@ -1,9 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Audit;
-using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -20,10 +17,7 @@ public sealed class NotAllowedException(string? user)
     public override string Advice => "the file of --auth must give the user the role admin; a change of the file applies immediately";
 }
 
-/// <summary>
-/// Applies the changes that pages offer. It refuses them when changes aren't allowed, and records each in the audit log.
-/// </summary>
-/// <remarks>Every change passes through here, so a page can't forget the check. The audit log gets the old and the new value.</remarks>
+/// <summary>Refuses a change when changes aren't allowed, and records each in the audit log.</summary>
 public sealed class ClusterActions(
     ConsoleOptions options,
     CurrentUser user,
@@ -37,59 +31,6 @@ public sealed class ClusterActions(
 
     /// <summary>How the audit log names the cluster.</summary>
     public string ClusterName => gateway.Cluster ?? string.Join(';', gateway.NameServers);
-
-    private OperationContext Call => gateway.Context;
-
-    /// <param name="topic">The new settings.</param>
-    /// <param name="brokers">The brokers to change; null for all.</param>
-    /// <param name="opened">The settings by broker when the form was opened; empty for a new topic.</param>
-    /// <exception cref="ChangedMeanwhileException">The settings have changed since then; nothing was saved.</exception>
-    public Task SaveTopicAsync(TopicConfig topic, IReadOnlyCollection<string>? brokers, IReadOnlyDictionary<string, TopicConfig> opened) =>
-        ChangeAllAsync(
-            new("Topic saved", topic.TopicName, EditGuard.DescribeFirst(opened, EditGuard.Describe), EditGuard.Describe(topic)),
-            () => EditGuard.SaveTopicAsync(gateway.Admin, topic.TopicName, opened, async () => opened.Count == 0
-                ? await TopicOps.CreateAsync(Call, topic, brokers ?? []).ConfigureAwait(false)
-                : (await TopicOps.UpdateAsync(Call, topic.TopicName, brokers ?? [], (_, _) => topic).ConfigureAwait(false)).Change));
-
-    public Task DeleteTopicAsync(string topic) => ApplyAsync(
-        new("Topic deleted", topic,
-            EditGuard.DescribeFirst(poller.Current.Topics.FirstOrDefault(known => known.Name == topic)?.Configs, EditGuard.Describe)),
-        () => TopicOps.DeleteAsync(Call, topic));
-
-    /// <param name="group">The new settings.</param>
-    /// <param name="opened">The settings by broker when the form was opened; empty for a new group.</param>
-    /// <exception cref="ChangedMeanwhileException">The settings have changed since then; nothing was saved.</exception>
-    public Task SaveGroupAsync(SubscriptionGroupConfig group, IReadOnlyDictionary<string, SubscriptionGroupConfig> opened) =>
-        ChangeAllAsync(
-            new("Group saved", group.GroupName, EditGuard.DescribeFirst(opened, EditGuard.Describe), EditGuard.Describe(group)),
-            () => EditGuard.SaveGroupAsync(gateway.Admin, group.GroupName, opened, async () => opened.Count == 0
-                ? await GroupOps.CreateAsync(Call, group, []).ConfigureAwait(false)
-                : (await GroupOps.UpdateAsync(Call, group.GroupName, [], _ => group, addsBrokers: true).ConfigureAwait(false)).Change));
-
-    public Task DeleteGroupAsync(string group) => ApplyAsync(
-        new("Group deleted", group,
-            EditGuard.DescribeFirst(poller.Current.ConsumerGroups.FirstOrDefault(one => one.Name == group)?.Configs, EditGuard.Describe)),
-        () => GroupOps.DeleteAsync(Call, group, withOffsets: true));
-
-    /// <param name="before">The values that the page showed.</param>
-    /// <returns>Why a value is not in force yet; null when all are.</returns>
-    public async Task<string?> SaveBrokerConfigAsync(
-        string address, IReadOnlyDictionary<string, string> settings, IReadOnlyDictionary<string, string>? before = null)
-    {
-        var change = new Change(
-            "Broker settings changed", address, before is null ? null : AuditText.Describe(before), AuditText.Describe(settings));
-        var results = await ApplyAsync(
-            change, () => SettingOps.OfBrokerAsync(Call, poller.Current.GroupOf(address), address, settings), after: null)
-                .ConfigureAwait(false);
-        return results.Select(static one => one.Remark).FirstOrDefault(static remark => remark is not null);
-    }
-
-    public Task SetWritableAsync(string brokerName, bool mayWrite) => ChangeAsync(
-        new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName),
-        () => BrokerOps.SetWritableAsync(Call, brokerName, mayWrite).ApplyAsync());
-
-    public Task<SendResult> SendAsync(RocketMQMessage message) =>
-        ApplyAsync(new("Message sent", message.Topic), () => MessageOps.SendAsync(Call, message), static sent => sent.MessageId);
 
     /// <summary>
     /// Connects this console to a cluster after a successful test. The cluster doesn't change, but all users of the console see the new
@@ -113,30 +54,6 @@ public sealed class ClusterActions(
         });
     }
 
-    /// <param name="account">The new settings.</param>
-    /// <param name="before">The account when the form was opened; null for a new one.</param>
-    public Task SaveAccountAsync(CreateAccessConfigRequestHeader account, AclAccountInfo? before = null) =>
-        ApplyAsync(
-            new("Account saved", account.AccessKey, before is null ? null : AuditText.Describe(before), AuditText.Describe(account)),
-            () => AccountOps.SaveAccountAsync(Call, account.AccessKey, isNew: before is null, _ => account)
-        );
-
-    public Task DeleteAccountAsync(string accessKey) =>
-        ApplyAsync(new("Account deleted", accessKey), () => AccountOps.DeleteAccountAsync(Call, accessKey));
-
-    /// <param name="addresses">The new list.</param>
-    /// <param name="before">The list that the page showed.</param>
-    public Task SetWhiteAddressesAsync(IReadOnlyCollection<string> addresses, IEnumerable<string>? before = null) => ChangeAllAsync(
-        new("Addresses without an account changed", "", before is null ? null : string.Join(", ", before), string.Join(", ", addresses)),
-        () => gateway.Admin.Acl.SetWhiteAddressesAsync(addresses));
-
-    public Task SaveUserAsync(UserEdit edit) => ChangeAllAsync(
-        new("User saved", edit.User.Username ?? "", edit.Before is { } old ? AuditText.Describe(old) : null, AuditText.Describe(edit)),
-        () => edit.SaveAsync(Call));
-
-    public Task DeleteUserAsync(string username) =>
-        ApplyAsync(new("User deleted", username), () => AccountOps.DeleteUserAsync(Call, username));
-
     /// <summary>Stops expecting a broker group. This changes no cluster, so a read-only console allows it.</summary>
     internal void ForgetGroup(string name)
     {
@@ -145,19 +62,6 @@ public sealed class ClusterActions(
         Record(new("Broker group forgotten", name));
         poller.PollNow();
     }
-
-    internal Task ApplyAsync<TPlan>(Change change, Func<Task<TPlan>> plan) where TPlan : PlannedChange =>
-        ChangeAllAsync(change, () => plan().ApplyAsync());
-
-    /// <summary>Makes a change that reaches all brokers, unless they belong to several clusters.</summary>
-    internal Task ChangeAllAsync(Change change, Func<Task> make) => ChangeAsync(change, async () =>
-    {
-        await Lookup.ClusterAsync(Call, isNeeded: true).ConfigureAwait(false);
-        await make().ConfigureAwait(false);
-    });
-
-    internal Task<T> ApplyAsync<TEffect, T>(Change change, Func<Task<PlannedChange<TEffect, T>>> plan, Func<T, string?>? after) =>
-        ChangeAsync(change, () => plan().ApplyAsync(), after);
 
     internal async Task ChangeAsync(Change change, Func<Task> make) => await ChangeAsync(change, async () =>
     {

@@ -49,6 +49,9 @@ public sealed class ClusterGateway
     /// <summary>The running groups of the last poll, with the nodes that its pages show as gone.</summary>
     internal (RocketMQConnection? Connection, IReadOnlyList<ExpectedGroup> Groups) Shown { get; set; } = (null, []);
 
+    /// <summary>Held from the last check of a change until its end.</summary>
+    internal SemaphoreSlim OneChange { get; } = new(1, 1);
+
     /// <summary>The groups whose stopped nodes the next poll takes off the pages.</summary>
     internal ConcurrentQueue<string> Forgotten { get; } = [];
 

@@ -18,7 +18,7 @@ public sealed record UserRow(
     IReadOnlyList<PolicyEntryInfo> Custom,
     IReadOnlyList<PolicyEntryInfo> Default,
     IReadOnlyList<string> On,
-    bool Differs
+    bool Differs = false
 );
 
 /// <summary>The users and policies of one broker.</summary>
@@ -27,7 +27,7 @@ internal sealed record BrokerUsers(string Address, IReadOnlyList<BrokerUser> Use
     /// <summary>Combines the users of all brokers, with one row per name.</summary>
     public static IReadOnlyList<UserRow> Rows(IReadOnlyCollection<BrokerUsers> brokers) =>
         [
-            .. from broker in brokers
+            .. from broker in brokers.OrderBy(static one => one.Address, StringComparer.Ordinal)
                from user in broker.Users
                orderby user.Info.Username
                group (broker.Address, User: user) by user.Info.Username ?? "" into same

@@ -1,3 +1,4 @@
+using RocketAspire.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Declarations;

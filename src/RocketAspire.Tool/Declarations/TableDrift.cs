@@ -67,7 +67,7 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
 
     private void AddLoss(string subject, string name, string what, Unread lost)
     {
-        if (!lost.IsNone) drift.Add(DriftAction.Delete, subject, name, null, what, lost.Shown);
+        if (!lost.IsNone) drift.Add(DriftAction.Delete, subject, name, null, what, AtLeast.Of(lost));
     }
 
     private async Task AddGroupsAsync(IReadOnlyList<DeclaredGroup> groups)

@@ -221,7 +221,7 @@ internal static class GroupOperations
             var letters = await losses.DeadLettersAsync(name);
             var unread = Unread.SkippedBy(backlog) + (keeps ? default : retries + letters);
             return new AnswerFacts(effect) { Stake = unread.Count, Loss = keeps ? default : unread }
-                .With("waitingRetries", retries.Shown).With("deadLetters", letters.Count).With("queues",
+                .With("waitingRetries", AtLeast.Of(retries)).With("deadLetters", letters.Count).With("queues",
                     table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped]));
         }
     }

@@ -201,7 +201,7 @@ internal static class TopicOperations
             var more = waiting.Count == 0 ? "" : $", and {waiting.Count} that wait for their delay or transaction";
             var headline = $"would delete topic {name} with {stored} messages{more}";
             return new AnswerFacts(headline) { Stake = stored + waiting.Count, Loss = unread }
-                .With("groups", groups).With("unreadMessages", unread.Shown).With("waitingMessages", waiting.Shown)
+                .With("groups", groups).With("unreadMessages", AtLeast.Of(unread)).With("waitingMessages", AtLeast.Of(waiting))
                 .With("queues", LossTable("it has no queues", "lostMessages", queues));
         }
     }

@@ -1,3 +1,5 @@
+using RocketAspire.Operations;
+
 namespace RocketAspire.Tool.Output;
 
 /// <summary>Named values of one thing, some of which may be tables. In JSON it is an object.</summary>

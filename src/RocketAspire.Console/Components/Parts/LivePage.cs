@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 using RocketAspire.Client;
+using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
@@ -14,6 +15,7 @@ public abstract class LivePage : ComponentBase, IDisposable
     private bool _disposed;
     private bool _hasDialog;
     private bool _hasQueried;
+    private bool _isRefreshing;
 
     [Inject] protected Preferences L { get; set; } = null!;
 
@@ -83,7 +85,7 @@ public abstract class LivePage : ComponentBase, IDisposable
         }
         catch (Exception e) when (ClusterReader.IsClusterFault(e) || e is ArgumentException)
         {
-            Snackbar.Add(Describe(e), Severity.Error, static options => options.VisibleStateDuration = 15_000);
+            ShowFailure(Describe(e));
             return false;
         }
         finally
@@ -92,32 +94,39 @@ public abstract class LivePage : ComponentBase, IDisposable
         }
     }
 
-    /// <summary>Reads the effect of a change on each queue. After a failure, it shows the reason and returns null.</summary>
-    protected async Task<IReadOnlyList<OffsetMove>?> PreviewAsync(Func<Task<IReadOnlyList<OffsetMove>>> read)
+    /// <summary>Shows the preview of a change, and makes the change when the user confirms it.</summary>
+    /// <param name="done">The message after success.</param>
+    protected async Task<bool> ConfirmAsync(string title, PendingChange change, string done) =>
+        await RunAsync(change.PreviewAsync) && await ShowPreviewAsync(title, change, done);
+
+    /// <summary>Makes a change that the user has entered on the page. It shows a preview only when there is something to warn of.</summary>
+    protected async Task<bool> ApplyAsync(string title, PendingChange change, string done)
     {
-        IReadOnlyList<OffsetMove>? moves = null;
-        await RunAsync(async () => moves = await read());
-        return moves;
+        var isApplied = false;
+        if (!await RunAsync(async () => isApplied = await change.TryApplyAsync())) return false;
+        if (!isApplied) return await ShowPreviewAsync(title, change, done);
+        ShowResult(change, done);
+        return true;
     }
 
-    /// <summary>Returns a sentence about the waiting messages that the deletion of a topic destroys; empty when there are none.</summary>
-    protected async Task<string> DescribeWaitingAsync(string topic)
+    /// <summary>Opens a dialog that is built on <see cref="ChangeDialog"/>. Returns the change that it has made; else null.</summary>
+    protected async Task<PendingChange?> ShowFormAsync<TDialog>(string title, DialogParameters? parameters = null)
+        where TDialog : IComponent => (await ShowDialogAsync<TDialog>(title, parameters))?.Data as PendingChange;
+
+    protected void ShowResult(PendingChange change, string done)
     {
-        var waiting = await WaitingCounts.ReadAsync(Gateway.Context);
-        return waiting.Of(topic) == 0 && waiting.IsComplete ? ""
-            : $" {L["Delayed messages and open transactions that are lost too:"]} {Format.Count(waiting.Of(topic), !waiting.IsComplete)}";
+        Snackbar.Add(done, Severity.Success);
+        foreach (var note in change.Notes) Snackbar.Add(note, Severity.Warning, ShowLong);
     }
+
+    protected void ShowFailure(string text) => Snackbar.Add(text, Severity.Error, ShowLong);
 
     /// <summary>Asks the user to type a name as confirmation of a change in the console's own settings.</summary>
     protected Task<bool> ConfirmAsync(string title, string name, string explanation) => ConfirmAsync(title, name, explanation, []);
 
     /// <summary>Asks the user to type a name as confirmation of a change in the page's cluster, which the dialog names.</summary>
-    protected Task<bool> ConfirmChangeAsync(string title, string name, string explanation, RenderFragment? effect = null) =>
-        ConfirmAsync(title, name, explanation, new()
-        {
-            [nameof(ConfirmDialog.Effect)] = effect,
-            [nameof(ConfirmDialog.ChangesCluster)] = true,
-        });
+    protected Task<bool> ConfirmChangeAsync(string title, string name, string explanation) =>
+        ConfirmAsync(title, name, explanation, new() { [nameof(ConfirmDialog.ChangesCluster)] = true });
 
     /// <summary>Opens a dialog and waits for its result. Returns null when one is open already, as after a double click.</summary>
     protected async Task<DialogResult?> ShowDialogAsync<TDialog>(string title, DialogParameters? parameters = null)
@@ -181,12 +190,37 @@ public abstract class LivePage : ComponentBase, IDisposable
         return await ShowDialogAsync<ConfirmDialog>(title, parameters) is { Canceled: false };
     }
 
+    /// <summary>A silent cluster answers more slowly than the polls come.</summary>
+    private async Task RefreshOnceAsync()
+    {
+        _isRefreshing = true;
+        try
+        {
+            // Shows the poll at once, however long the page's own queries take.
+            var refresh = RefreshAsync();
+            if (!refresh.IsCompleted && !Now.IsCurrent) StateHasChanged();
+            await refresh;
+        }
+        finally
+        {
+            _isRefreshing = false;
+        }
+    }
+
+    private static void ShowLong(SnackbarOptions options) => options.VisibleStateDuration = 15_000;
+
+    private async Task<bool> ShowPreviewAsync(string title, PendingChange change, string done)
+    {
+        var parameters = new DialogParameters { [nameof(ChangeDialog.Change)] = change, [nameof(ChangeDialog.Done)] = done };
+        return await ShowFormAsync<ChangeDialog>(title, parameters) is not null;
+    }
+
     private void Redraw() => _ = InvokeAsync(StateHasChanged);
 
     private void OnPolled() => _ = InvokeAsync(async () =>
     {
         if (_disposed) return;
-        if (!Busy && Now.Problem is null) await RefreshAsync();
+        if (!Busy && !_isRefreshing) await RefreshOnceAsync();
         if (!_disposed) StateHasChanged();
     });
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Console.Offsets;
+namespace RocketAspire.Console.Changes;
 
 /// <summary>Offsets as the audit log stores them.</summary>
 internal static class OffsetText

@@ -1,6 +1,4 @@
-using RocketAspire.Operations;
-
-namespace RocketAspire.Tool.Output;
+namespace RocketAspire.Operations;
 
 /// <summary>A number of messages that consumers have yet to read.</summary>
 /// <param name="MayBeMore">A part couldn't be counted, so a count of 0 proves nothing.</param>
@@ -9,9 +7,6 @@ internal readonly record struct Unread(long Count, bool MayBeMore = false)
     public static Unread Unknown => new(0, MayBeMore: true);
 
     public bool IsNone => Count == 0 && !MayBeMore;
-
-    /// <summary>The value for an answer.</summary>
-    public object Shown => AtLeast.Of(Count, !MayBeMore);
 
     public static Unread operator +(Unread left, Unread right) => new(left.Count + right.Count, left.MayBeMore || right.MayBeMore);
 

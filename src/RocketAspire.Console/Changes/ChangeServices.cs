@@ -1,0 +1,14 @@
+namespace RocketAspire.Console.Changes;
+
+/// <summary>Registers the changes that pages offer.</summary>
+internal static class ChangeServices
+{
+    public static IServiceCollection AddChanges(this IServiceCollection services) => services
+        .AddScoped<TopicChanges>()
+        .AddScoped<GroupChanges>()
+        .AddScoped<OffsetChanges>()
+        .AddScoped<BrokerChanges>()
+        .AddScoped<MessageChanges>()
+        .AddScoped<UserChanges>()
+        .AddScoped<AccountChanges>();
+}

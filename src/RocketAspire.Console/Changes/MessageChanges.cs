@@ -1,0 +1,23 @@
+using RocketAspire.Client;
+using RocketAspire.Console.Cluster;
+using RocketAspire.Console.Text;
+using RocketAspire.Operations;
+
+namespace RocketAspire.Console.Changes;
+
+/// <summary>Sends single messages.</summary>
+public sealed class MessageChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+{
+    /// <param name="onSent">Receives the broker's answer.</param>
+    public PendingChange Send(RocketMQMessage message, Action<SendResult> onSent) =>
+        BeginOnOne(new("Message sent", message.Topic), async call =>
+        {
+            var change = await MessageOps.SendAsync(call, message).ConfigureAwait(false);
+            return new(async () =>
+            {
+                var sent = await change.ApplyAsync().ConfigureAwait(false);
+                onSent(sent);
+                return sent.MessageId;
+            });
+        });
+}

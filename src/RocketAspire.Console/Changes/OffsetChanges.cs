@@ -1,0 +1,121 @@
+using System.Globalization;
+using RocketAspire.Console.Audit;
+using RocketAspire.Console.Cluster;
+using RocketAspire.Console.Text;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Console.Changes;
+
+/// <summary>Moves consumer groups, and records the old offsets in the audit log, from which an undo reads them.</summary>
+/// <remarks>
+/// So an undo works after a restart, and for changes of another user. Apache's brokers before 5.2, and the engine when it behaves like 4.9,
+/// can't set the offset of one queue while clients are connected. There an undo is refused instead of moving all queues.
+/// </remarks>
+public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts, AuditLog audit)
+    : ChangeSource(actions, gateway, texts)
+{
+    private const string WasReset = "Offsets reset";
+    private const string Skipped = "Backlog skipped";
+    private const string Undone = "Change of offsets undone";
+
+    /// <summary>Audit logs of 0.5.0 name all three so.</summary>
+    private const string Changed = "Offsets changed";
+
+    /// <summary>Makes the group continue at a store time; null skips the backlog.</summary>
+    public PendingChange Reset(string topic, string group, DateTimeOffset? time)
+    {
+        QueueEnds? ends = null;
+        return Begin(new(time is null ? Skipped : WasReset, SubjectOf(topic, group)), async call =>
+        {
+            await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
+            ends ??= await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            var change = await OffsetOps.ResetAsync(call, topic, group, time, ends).ConfigureAwait(false);
+            var moves = await change.PreviewAsync().ConfigureAwait(false);
+            var effect = time is null
+                ? L["The group continues at the end of the topic. Its backlog is never delivered to it."]
+                : L["Messages stored at or after this time are delivered again; earlier ones are skipped."];
+            return Describe(new(ApplyAsync), $"{SubjectOf(topic, group)}. {effect}", group, moves, time);
+
+            async Task<string?> ApplyAsync()
+            {
+                var offsets = await change.ApplyAsync().ConfigureAwait(false);
+                return Result([.. moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) })], time);
+            }
+        });
+    }
+
+    /// <summary>The last change of these offsets that has written something and was not undone; else null.</summary>
+    public AuditEntry? LastChange(string topic, string group)
+    {
+        var (subject, cluster) = (SubjectOf(topic, group), Actions.ClusterName);
+        var undone = 0;
+        foreach (var entry in audit.Entries.Where(one => one.Cluster == cluster))
+        {
+            if (HasRemovedOffsets(entry)) break;
+            if (entry.Subject != subject) continue;
+            if (entry is { Action: Undone, Problem: null }) undone++;
+            else if (HasMoved(entry) && undone-- == 0) return entry;
+        }
+
+        return null;
+
+        bool HasRemovedOffsets(AuditEntry entry) => entry switch
+        {
+            { Action: TopicChanges.Deleted, Problem: null } => entry.Subject == topic,
+            { Action: GroupChanges.Deleted, Problem: null } => entry.Subject == group,
+            _ => false,
+        };
+    }
+
+    /// <summary>Gives the group the offsets that it had before <see cref="LastChange"/>.</summary>
+    public PendingChange Undo(string topic, string group) => Begin(new(Undone, SubjectOf(topic, group)), async call =>
+    {
+        var last = LastChange(topic, group)
+            ?? throw new OperationException(Refusals.WrongValue, SubjectOf(topic, group), L["no change is left to undo"]);
+        var queues = await OffsetOps.BacklogAsync(call, group, topic).ConfigureAwait(false);
+        // The topic may have lost queues since.
+        var former = OffsetText.Read(topic, last.Before).IntersectBy(queues.Select(static one => one.Queue), static one => one.Key);
+        var change = await OffsetOps.SetAsync(call, topic, group, former.ToDictionary(), movesClients: true).ConfigureAwait(false);
+        var moves = await change.PreviewAsync().ConfigureAwait(false);
+        var which = $"{L.Zone.ShowNamed(last.At)} ({L[last.Action]}{(last.Problem is null ? "" : $", {L["failed"]}")})";
+        var effect = $"{SubjectOf(topic, group)}. {L["The group returns to its offsets before the change of"]} {which}.";
+        return Describe(new(change), effect, group, moves, time: null) with { Basis = $"{last.At:O}" };
+    });
+
+    /// <summary>A change that failed while it wrote has its old offsets, because it may have moved some queues.</summary>
+    private static bool HasMoved(AuditEntry entry) =>
+        entry.Before is { Length: > 0 } && entry is { Action: WasReset or Skipped } or { Action: Changed, Problem: null };
+
+    private static string SubjectOf(string topic, string group) => $"{topic} → {group}";
+
+    private static string Result(IReadOnlyList<OffsetMove> moves, DateTimeOffset? time)
+    {
+        var (skipped, repeated) = (moves.Sum(static one => one.Skipped), moves.Sum(static one => one.Repeated));
+        var start = time is { } at ? string.Create(CultureInfo.InvariantCulture, $"to {at:u}, ") : "";
+        return $"{start}{skipped} skipped, {repeated} repeated; {Offsets(moves, static one => one.To)}";
+    }
+
+    private static string Offsets(IEnumerable<OffsetMove> moves, Func<OffsetMove, long> offset) =>
+        OffsetText.Write(moves.Select(move => new KeyValuePair<MessageQueue, long>(move.Queue, offset(move))));
+
+    private Proposal Describe(Proposal proposal, string effect, string group, IReadOnlyList<OffsetMove> moves, DateTimeOffset? time)
+    {
+        var (skipped, repeated) = (moves.Sum(static one => one.Skipped), moves.Sum(static one => one.Repeated));
+        List<string> lines = [effect];
+        if (skipped > 0) lines.Add(Count(L["Skipped messages:"], new(skipped)));
+        if (repeated > 0) lines.Add(Count(L["Messages delivered again:"], new(repeated)));
+        lines.Add(moves.Count == 0 ? L["The group has no offsets in this topic yet."]
+            : skipped + repeated == 0 ? L["No queue changes."]
+            : L["Messages are counted before the group's filter, which may let fewer through."]);
+        return proposal with
+        {
+            Before = Offsets(moves, static one => one.From),
+            After = Result(moves, time),
+            Lines = lines,
+            Moves = moves,
+            NameToType = group,
+            Stake = skipped,
+        };
+    }
+}

@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using RocketAspire.Console.Audit;
+using RocketAspire.Console.Cluster;
+using RocketAspire.Operations;
+
+namespace RocketAspire.Console.Changes;
+
+/// <summary>The one way in which a page changes a cluster: preview, confirm, check that the preview still fits, apply.</summary>
+/// <remarks>
+/// RocketMQ has no conditional update. This console makes one change of a cluster at a time, so only another program can come between
+/// the last check and the write.
+/// </remarks>
+public sealed class PendingChange
+{
+    private readonly ClusterActions _actions;
+    private readonly ClusterGateway _gateway;
+    private readonly OperationContext _connected;
+    private readonly Func<OperationContext, Task<Proposal>> _plan;
+    private readonly ConcurrentQueue<string> _notes = [];
+
+    /// <param name="plan">Reads the cluster and makes all checks. It runs for each preview and again before the write.</param>
+    internal PendingChange(ClusterActions actions, ClusterGateway gateway, Change change, Func<OperationContext, Task<Proposal>> plan) =>
+        (_actions, _gateway, _connected, Change, _plan) = (actions, gateway, gateway.Context, change, plan);
+
+    public Change Change { get; }
+
+    /// <summary>What the user is asked to confirm; null before the first preview.</summary>
+    public Proposal? Preview { get; private set; }
+
+    /// <summary>Whether <see cref="Preview"/> has replaced one that the user had confirmed.</summary>
+    public bool IsRenewed { get; private set; }
+
+    /// <summary>What the operation has noticed while it made the change.</summary>
+    public IReadOnlyList<string> Notes => [.. _notes];
+
+    internal Func<string, string> Translate { get; init; } = static text => text;
+
+    public async Task<Proposal> PreviewAsync()
+    {
+        _actions.DemandPermission();
+        return Preview = await PlanAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the change if the user has seen all that it would do now.</summary>
+    /// <returns>False: nothing was changed, and <see cref="Preview"/> waits for a confirmation.</returns>
+    public async Task<bool> TryApplyAsync()
+    {
+        _actions.DemandPermission();
+        await _gateway.OneChange.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            var now = await PlanOrRecordAsync().ConfigureAwait(false);
+            if (!now.IsCoveredBy(Preview))
+            {
+                (IsRenewed, Preview) = (Preview is not null, now);
+                return false;
+            }
+
+            var change = Change with { Before = now.Before, After = now.After };
+            await _actions.ChangeAsync(change, now.ApplyAsync, result => result ?? now.After).ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            _gateway.OneChange.Release();
+        }
+    }
+
+    private async Task<Proposal> PlanOrRecordAsync()
+    {
+        try
+        {
+            return await PlanAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (ClusterReader.IsClusterFault(e))
+        {
+            _actions.Record(Change, e.Message);
+            throw;
+        }
+    }
+
+    private async Task<Proposal> PlanAsync()
+    {
+        if (_gateway.Context != _connected)
+            throw new OperationException(Refusals.WrongValue, Change.Subject, Translate("the console's connection has changed; start again"));
+        _notes.Clear();
+        var proposal = await _plan(_connected with { Note = _notes.Enqueue, Translate = Translate }).ConfigureAwait(false);
+        proposal = proposal with { Warnings = [.. proposal.Warnings.Union(_notes.Order(StringComparer.Ordinal))] };
+        _notes.Clear();
+        return proposal;
+    }
+}
