@@ -57,7 +57,7 @@ public sealed class LoginBrowserTests
         await File.WriteAllLinesAsync(path, lines.Select(static line => line.Replace(":admin:", ":reader:", StringComparison.Ordinal)), Ct);
         await Assertions.Expect(page.Locator("#create-topic")).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-        await Assertions.Expect(page.Locator(".mud-snackbar")).ToContainTextAsync("the user alice may not make changes");
+        await Assertions.Expect(page.Locator("[data-test=problem]")).ToContainTextAsync("the user alice may not make changes");
         await BrowserSession.ScreenshotAsync(page, "reader-1280", fullPage: false);
         Assert.Null(await data.Cluster.Admin.GetRouteAsync("of-a-reader", Ct));
 

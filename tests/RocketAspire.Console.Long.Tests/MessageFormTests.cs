@@ -110,7 +110,7 @@ public sealed class MessageFormTests
     }
 
     [Fact]
-    public async Task The_later_of_two_concurrent_changes_of_a_topic_is_refused()
+    public async Task The_later_of_two_concurrent_changes_of_a_topic_shows_the_earlier_one_first()
     {
         BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
@@ -127,8 +127,8 @@ public sealed class MessageFormTests
         await browser.Page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await Assertions.Expect(browser.Page.GetByText("Saved: orders")).ToBeVisibleAsync();
         await second.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-        await Assertions.Expect(second.GetByText("nothing was saved")).ToBeVisibleAsync();
-        await Assertions.Expect(second.GetByText("read queues 4, write queues 4")).ToContainTextAsync("read queues 6");
+        await Assertions.Expect(second.GetByText("Someone has changed")).ToBeVisibleAsync();
+        await Assertions.Expect(second.GetByText("Old value")).ToContainTextAsync("read queues 6");
         var topic = (await data.Cluster.Admin.Topics.ListAsync(Ct)).Single(static topic => topic.Name == MessagesData.Topic);
         Assert.All(topic.Configs.Values, static config => Assert.Equal(6, config.ReadQueueNums));
         Assert.Empty(browser.Errors);
