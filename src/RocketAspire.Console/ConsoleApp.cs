@@ -47,7 +47,7 @@ public static class ConsoleApp
         using var loggers = LoggerFactory.Create(static logging => logging.AddConsole());
         try
         {
-            users = UserStore.Open(options.Auth, TimeProvider.System, loggers.CreateLogger<UserStore>());
+            users = UserStore.Open(options.Auth, TimeProvider.System, loggers.CreateLogger<UserStore>(), options.RemovalsFile);
         }
         catch (InvalidDataException e)
         {

@@ -30,6 +30,9 @@ public sealed record ConsoleOptions
     /// <summary>The nodes of the AppHost that has started this console; else empty.</summary>
     public IReadOnlyList<ExpectedNode> Nodes { get; init; } = [];
 
+    /// <summary>Whether an AppHost or the tool has started the console, and presents it as that of a certain cluster.</summary>
+    public bool HasOwner { get; init; }
+
     /// <summary>The broker groups of <c>rocketmq console --expect</c>.</summary>
     internal IReadOnlyList<string> ExpectedGroups { get; init; } = [];
 
@@ -79,9 +82,10 @@ public sealed record ConsoleOptions
     private string Suffix => Cluster is null ? "" : "-" + Uri.EscapeDataString(Cluster);
 
     /// <summary>Consoles of the same user share the default data folder, so each cluster has its own files there.</summary>
-    private string ClusterKey => Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(';', NameServers.Order(StringComparer.Ordinal)))).AsSpan(0, 8)
-    );
+    private string ClusterKey => HashOf(string.Join(';', NameServers.Order(StringComparer.Ordinal)));
+
+    /// <summary>The file that remembers which users were removed; null without a login or a data folder.</summary>
+    public string? RemovalsFile => DataFolder is null || Auth is null ? null : Path.Combine(DataFolder, $"users-{HashOf(Auth)}");
 
     /// <summary>The console hides and refuses changes.</summary>
     public bool ReadOnly { get; init; }
@@ -128,6 +132,7 @@ public sealed record ConsoleOptions
             HasNameServers = given is not null,
             Cluster = configuration[ConsoleSwitches.Cluster] is { Length: > 0 } cluster ? cluster : null,
             Nodes = ExpectedNode.ParseAll(configuration["AppHost:Nodes"]),
+            HasOwner = !string.IsNullOrEmpty(configuration["AppHost:Nodes"]) || configuration["ends-with-input"] == "true",
             ExpectedGroups = (configuration["Expect:Groups"] ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries),
             Context = configuration["Expect:Context"] is { Length: > 0 } context ? (configuration["Expect:Folder"], context) : null,
             Url = url,
@@ -157,6 +162,8 @@ public sealed record ConsoleOptions
     public string? Warning => Auth is null || ExposedUrl is null ? null
         : $"warning: {ExposedUrl} can be reached from other machines, and browsers send passwords in clear text; let it listen on a "
             + "loopback address, with a proxy with TLS in front of it (--public-url)";
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 8));
 
     private static string? CheckFlags(IConfiguration configuration) => ((string[])["read-only", "tls", "trust-any", "external-auth", "vip"])
         .Where(name => configuration[name] is not (null or "" or "true" or "false"))

@@ -30,6 +30,9 @@ internal static partial class Log
     )]
     public static partial void UsersWrong(ILogger logger, string reason);
 
+    [LoggerMessage(29, LogLevel.Warning, "The console can't remember removed users, whose sessions may return with them: {Reason}")]
+    public static partial void RemovalsNotKept(ILogger logger, string reason);
+
     [LoggerMessage(EventId = 24, Level = LogLevel.Warning, Message = "The console can't store the history of its charts: {Reason}")]
     public static partial void HistoryNotKept(ILogger logger, string reason);
 

@@ -69,8 +69,9 @@ public sealed class AclPageTests
         await Assertions.Expect(page.Locator("#refused")).ToContainTextAsync("this console has none");
         await BrowserSession.ScreenshotAsync(page, "refused-1280");
 
+        await page.Locator("#ops-change").ClickAsync();
         await ChooseAsync(page, Owner.AccessKey, "not the secret");
-        await Assertions.Expect(page.Locator("#ops-problem")).ToContainTextAsync("wrong secret key for account " + Owner.AccessKey);
+        await Assertions.Expect(page.Locator("#cluster-problem")).ToContainTextAsync("wrong secret key for account " + Owner.AccessKey);
         await ChooseAsync(page, Owner.AccessKey, Owner.SecretKey);
         await Assertions.Expect(page.Locator("#ops-account")).ToHaveTextAsync(Owner.AccessKey);
         await Assertions.Expect(page.Locator("#refused")).ToHaveCountAsync(0);
@@ -107,9 +108,8 @@ public sealed class AclPageTests
 
     private static async Task ChooseAsync(IPage page, string name, string secret)
     {
-        await page.Locator("#ops-account-change").ClickAsync();
-        await page.Locator("#account-name").FillAsync(name);
-        await page.Locator("#account-secret").FillAsync(secret);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Test and use", Exact = true }).ClickAsync();
+        await page.Locator("#cluster-key").FillAsync(name);
+        await page.Locator("#cluster-secret").FillAsync(secret);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Test and save", Exact = true }).ClickAsync();
     }
 }

@@ -18,15 +18,16 @@ public sealed class ClusterPagesTests
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;
         await browser.OpenAsync("/clusters");
-        foreach (var (name, nameServers) in ((string, string)[])[("other", other.NameServers), ("down", "127.0.0.1:1")])
-        {
-            await page.GetByRole(AriaRole.Button, new() { Name = "Add cluster" }).ClickAsync();
-            await page.Locator("#cluster-name").FillAsync(name);
-            await page.Locator("#cluster-namesrv").FillAsync(nameServers);
-            await page.Locator(".mud-dialog").GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
-            await Assertions.Expect(page.Locator("#clusters tbody tr", new() { HasText = name })).ToHaveCountAsync(1);
-        }
+        await page.GetByRole(AriaRole.Button, new() { Name = "Add cluster" }).ClickAsync();
+        await page.Locator("#cluster-name").FillAsync("other");
+        await page.Locator("#cluster-namesrv").FillAsync(other.NameServers);
+        await page.Locator(".mud-dialog").GetByRole(AriaRole.Button, new() { Name = "Test and save" }).ClickAsync();
+        await Assertions.Expect(page.Locator("#cluster option")).ToHaveTextAsync(["default", "other"]);
 
+        // The page adds only a cluster that answers.
+        await File.WriteAllTextAsync(folder["settings.json"], $$"""
+            { "clusters": [{ "name": "other", "namesrv": "{{other.NameServers}}" }, { "name": "down", "namesrv": "127.0.0.1:1" }] }
+            """, TestContext.Current.CancellationToken);
         await Assertions.Expect(page.Locator("#clusters tbody tr", new() { HasText = "127.0.0.1:1" }).Last).ToContainTextAsync("no answer");
         await page.Locator("#clusters a", new() { HasText = "other" }).ClickAsync();
         await BrowserSession.WaitUntilConnectedAsync(page);

@@ -21,18 +21,18 @@ public sealed partial class ClustersTests
         await list.StartAsync(Ct);
         Assert.Equal(["default"], list.All.Select(static one => one.Name));
 
-        settings.Change(now => list.Add(now, new ClusterSettings { Name = "prod", Namesrv = "127.0.0.1:2" }));
+        settings.Change(now => new ClusterEntries(options).With(now, new ClusterSettings { Name = "prod", Namesrv = "127.0.0.1:2" }));
         var (first, prod) = (list.First, list.Find("prod")!);
         Assert.Equal(["default", "prod"], list.All.Select(static one => one.Name));
         Assert.Equal(["127.0.0.1:1", "127.0.0.1:2"], first.Gateway.NameServers.Concat(prod.Gateway.NameServers));
 
-        settings.Change(now => now with { Clusters = [now.Clusters[0], now.Clusters[1] with { Tls = true }] });
+        settings.Change(now => now with { Clusters = [now.Clusters[0] with { Tls = true }] });
         Assert.Same(first, list.First);
         Assert.NotSame(prod, list.Find("prod"));
         await Eventually.TrueAsync("an open page of the former cluster tells its end", () =>
             prod.Poller.Current.Problem is ClusterRemovedException);
 
-        settings.Change(now => now with { Clusters = [now.Clusters[1]] });
+        settings.Change(now => now with { Corrections = null });
         Assert.Equal("prod", list.First.Name);
         await list.StopAsync(Ct);
     }

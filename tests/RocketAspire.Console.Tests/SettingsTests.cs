@@ -187,8 +187,6 @@ public sealed partial class SettingsTests
             () => actions.SaveBrokerConfigAsync("127.0.0.1:1", new Dictionary<string, string>()),
             () => actions.SetWritableAsync("a", false),
             () => actions.SendAsync(new RocketMQMessage("a", new byte[1])),
-            () => actions.SwitchAsync(new ClusterTarget(["127.0.0.1:2"])),
-            () => actions.RemoveNameServerAsync("127.0.0.1:1"),
             () => actions.SaveAccountAsync(new() { AccessKey = "a" }),
             () => actions.DeleteAccountAsync("a"),
             () => actions.SetWhiteAddressesAsync(["*"]),

@@ -1,4 +1,5 @@
 using RocketAspire.Console.Cluster;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
 
@@ -36,6 +37,46 @@ public sealed class StatusCheckTests
             "billing: c1 (10.0.0.1:1) wants this and c2 (10.0.0.2:1) that",
             bad["members of a consumer group have conflicting settings:"]
         );
+    }
+
+    [Fact]
+    public void A_group_without_any_broker_is_not_called_readable_or_without_topics()
+    {
+        var node = new BrokerState { Cluster = "c", Group = "broker-a", Id = 0, Address = "127.0.0.1:10911", Health = BrokerHealth.Gone };
+        var now = ClusterSnapshot.Empty with
+        {
+            NameServers = [new NameServerState("127.0.0.1:9876", null, TimeSpan.Zero, [])],
+            Groups = [new BrokerGroupState("c", "broker-a", [node])],
+        };
+
+        Assert.Equal(
+            ["no broker of the group answers, so its messages can be neither read nor written:", "broker is no longer registered:"],
+            StatusCheck.Of(now).Where(static finding => !finding.IsGood).Select(static finding => finding.Text));
+    }
+
+    [Fact]
+    public async Task A_mistyped_cluster_name_is_told_with_the_right_one()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await using var console = await ListedClusters.StartAsync("--namesrv", cluster.NameServers, "--cluster", "embedded");
+
+        var finding = Assert.Single(StatusCheck.Of(await console.PolledAsync()), static finding => !finding.IsGood);
+
+        Assert.Equal("Embedded (≠ embedded)", finding.Subject);
+    }
+
+    [Fact]
+    public async Task Name_servers_of_two_clusters_are_told_apart_and_not_joined()
+    {
+        await using var one = await EmbeddedCluster.StartAsync();
+        await using var other = await EmbeddedCluster.StartAsync("broker-x");
+        await using var console = await ListedClusters.StartAsync("--namesrv", $"{one.NameServers};{other.NameServers}");
+
+        var now = await console.PolledAsync();
+
+        Assert.Contains(StatusCheck.Of(now), static finding => finding.Text.Contains("different clusters", StringComparison.Ordinal));
+        Assert.DoesNotContain(StatusCheck.Of(now), static finding => finding.Text.Contains("lacks brokers", StringComparison.Ordinal));
+        Assert.Equal("mixed clusters", ClusterCondition.Of(now).Text);
     }
 
     [Theory]

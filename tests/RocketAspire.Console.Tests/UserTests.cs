@@ -116,9 +116,6 @@ public sealed class UserTests
         Assert.True(user.MayRead);
         Rewrite(UserList.Line(alice));
         Assert.True(user.MayChange);
-        Rewrite(UserList.Line(ConsoleUsers.Create("alice", UserRole.Admin, "another password")));
-        Assert.False(user.MayRead);
-        Rewrite(UserList.Line(alice));
         ended.Add("1");
         Assert.True(user is { MayRead: false, MayChange: false });
 

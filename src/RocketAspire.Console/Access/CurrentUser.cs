@@ -39,5 +39,7 @@ public sealed class CurrentUser(UserStore users, EndedSessions ended)
         Of(users, ended, principal?.Identity?.Name, principal?.FindFirst(StampClaim)?.Value, principal?.FindFirst(SessionClaim)?.Value);
 
     private static User? Of(UserStore users, EndedSessions ended, string? name, string? stamp, string? session) =>
-        users.Find(name) is { } user && user.Stamp == stamp && session is not null && !ended.Contains(session) ? user : null;
+        users.Find(name) is { } user && users.SessionStampOf(user) == stamp && session is not null && !ended.Contains(session)
+            ? user
+            : null;
 }

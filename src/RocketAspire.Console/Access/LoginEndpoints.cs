@@ -128,7 +128,7 @@ internal static class LoginEndpoints
         var identity = new ClaimsIdentity(
             [
                 new Claim(ClaimTypes.Name, user.Name),
-                new Claim(CurrentUser.StampClaim, user.Stamp),
+                new Claim(CurrentUser.StampClaim, users.SessionStampOf(user)),
                 new Claim(CurrentUser.SessionClaim, Guid.NewGuid().ToString("N")),
             ],
             Scheme

@@ -43,6 +43,8 @@ public sealed class UserList
 
     public int Count => _users.Count;
 
+    public IEnumerable<User> All => _users.Values;
+
     public User? Find(string? name) => name is null ? null : _users.GetValueOrDefault(name);
 
     /// <returns>The user, or null when the name or the password is wrong.</returns>
@@ -69,7 +71,7 @@ public sealed class UserList
             : "a name is 1 to 64 letters, digits and . _ - @";
 
     /// <exception cref="InvalidDataException">A line is wrong. The message is one line with the line's number and without its hash.</exception>
-    public static UserList Parse(string text)
+    public static UserList Parse(string text, bool mayBeEmpty = false)
     {
         var users = new Dictionary<string, User>(StringComparer.Ordinal);
         var number = 0;
@@ -92,7 +94,7 @@ public sealed class UserList
                 throw new InvalidDataException($"line {number}: {parts[0]} occurs twice");
         }
 
-        return users.Count > 0 ? new UserList(users) : throw new InvalidDataException($"the file contains no user; {Form}");
+        return users.Count > 0 || mayBeEmpty ? new UserList(users) : throw new InvalidDataException($"the file contains no user; {Form}");
     }
 
     /// <summary>

@@ -13,19 +13,22 @@ public sealed class UserStore : IAsyncDisposable
 
     private readonly string? _path;
     private readonly ILogger _logger;
+    private readonly UserRemovals _removals;
     private readonly ITimer? _watch;
     private volatile UserList? _users;
     private volatile string? _problem;
     private (DateTime At, long Length) _seen;
 
-    private UserStore(string? path, TimeProvider time, ILogger logger)
+    private UserStore(string? path, TimeProvider time, ILogger logger, string? removalsFile)
     {
         _path = path;
         _logger = logger;
+        _removals = new(removalsFile, logger);
         if (path is null) return;
         // In this order, a save during the read counts as a change.
         _seen = Stamp(path);
-        _users = Read(path);
+        _users = Read(path, mayBeEmpty: false);
+        _removals.Follow(_users.All);
         _watch = time.CreateTimer(static self => ((UserStore)self!).ReadIfChanged(), this, CheckInterval, CheckInterval);
     }
 
@@ -39,21 +42,29 @@ public sealed class UserStore : IAsyncDisposable
     public string? Problem => _problem;
 
     /// <exception cref="InvalidDataException">The file is missing or invalid. The message is one line.</exception>
-    public static UserStore Open(string? path, TimeProvider time, ILogger logger) => new(path, time, logger);
+    public static UserStore Open(string? path, TimeProvider time, ILogger logger, string? removalsFile = null) =>
+        new(path, time, logger, removalsFile);
 
     public User? Find(string? name) => _users?.Find(name);
 
     public User? Check(string name, string password) => _users?.Check(name, password);
+
+    /// <summary>What a session of the user must carry. It changes with the password, and when the user's line leaves the file.</summary>
+    public string SessionStampOf(User user) => _removals.Of(user) is > 0 and var removals ? $"{user.Stamp}-{removals}" : user.Stamp;
 
     /// <summary>Reads the file again if it changed. A timer calls this method; tests call it directly.</summary>
     public void ReadIfChanged()
     {
         // A file that was locked or forbidden becomes readable without a new stamp.
         if (_path is null || Stamp(_path) is var stamp && stamp == _seen && _problem is null) return;
+        // Some editors empty a file before they write it, so a file without users counts only at the second look.
+        var isSettled = stamp == _seen;
         _seen = stamp;
         try
         {
-            (_users, _problem) = (Read(_path), null);
+            var users = Read(_path, mayBeEmpty: isSettled);
+            _removals.Follow(users.All);
+            (_users, _problem) = (users, null);
             Log.UsersRead(_logger, _path, _users.Count);
         }
         catch (InvalidDataException e)
@@ -69,11 +80,11 @@ public sealed class UserStore : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _watch?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private static UserList Read(string path)
+    private static UserList Read(string path, bool mayBeEmpty)
     {
         try
         {
-            return UserList.Parse(ReadText(path));
+            return UserList.Parse(ReadText(path), mayBeEmpty);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {

@@ -120,9 +120,16 @@ public sealed class AlertWatch : BackgroundService
             foreach (var (name, snapshot) in now)
             {
                 if (snapshot.At == default) continue;
+                if (_state.Clusters.GetValueOrDefault(name)?.Follows(snapshot) is false)
+                {
+                    _trackers.Remove(name);
+                    _state.Clusters.Remove(name);
+                }
+
                 if (!_trackers.TryGetValue(name, out var tracker))
                 {
                     if (!_state.Clusters.TryGetValue(name, out var memory)) _state.Clusters[name] = memory = new ClusterMemory();
+                    memory.Follows(snapshot);
                     _trackers[name] = tracker = new ProblemTracker(name, memory);
                 }
 

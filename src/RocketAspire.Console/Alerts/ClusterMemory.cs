@@ -1,3 +1,5 @@
+using RocketAspire.Console.Cluster;
+
 namespace RocketAspire.Console.Alerts;
 
 /// <summary>What alerts need to know of a cluster's past. The state file keeps it over restarts.</summary>
@@ -10,6 +12,19 @@ public sealed class ClusterMemory
     public Dictionary<string, LetterMemory>? Letters { get; set; }
 
     public List<OpenProblem> Problems { get; set; } = [];
+
+    /// <summary>The name servers at which brokers were last seen, each with the selected cluster; null when unknown.</summary>
+    public List<string>? Origin { get; set; }
+
+    /// <summary>Notes where a snapshot comes from.</summary>
+    /// <returns>False when it is of another cluster, because users have given the name other addresses.</returns>
+    internal bool Follows(ClusterSnapshot now)
+    {
+        var origin = now.NameServers.Select(server => $"{server.Address}/{now.SelectedCluster}").ToList();
+        if (origin.Count > 0 && Origin is not null && !Origin.Intersect(origin).Any()) return false;
+        if (now.Groups.Count > 0) Origin = origin;
+        return true;
+    }
 }
 
 /// <summary>The dead letters of a consumer group.</summary>

@@ -91,28 +91,6 @@ public sealed class ClusterActions(
     public Task<SendResult> SendAsync(RocketMQMessage message) =>
         ApplyAsync(new("Message sent", message.Topic), () => MessageOps.SendAsync(Call, message), static sent => sent.MessageId);
 
-    /// <summary>
-    /// Connects this console to a cluster after a successful test. The cluster doesn't change, but all users of the console see the new
-    /// one.
-    /// </summary>
-    public Task SwitchAsync(ClusterTarget target) =>
-        ChangeAsync(new("Connection of the console changed", "", gateway.Target.ToString(), target.ToString()), async () =>
-        {
-            await gateway.TestAsync(target).ConfigureAwait(false);
-            gateway.Switch(target);
-        });
-
-    /// <summary>Removes a name server without a test, because the console already uses the others.</summary>
-    public Task RemoveNameServerAsync(string address)
-    {
-        var target = gateway.Target with { NameServers = [.. gateway.NameServers.Where(other => other != address)] };
-        return ChangeAsync(new("Connection of the console changed", "", gateway.Target.ToString(), target.ToString()), () =>
-        {
-            gateway.Switch(target);
-            return Task.CompletedTask;
-        });
-    }
-
     /// <param name="account">The new settings.</param>
     /// <param name="before">The account when the form was opened; null for a new one.</param>
     public Task SaveAccountAsync(CreateAccessConfigRequestHeader account, AclAccountInfo? before = null) =>

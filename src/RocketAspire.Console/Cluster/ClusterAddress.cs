@@ -43,6 +43,7 @@ internal static class ClusterAddress
         .AddSingleton<ClusterList>()
         .AddHostedService(static provider => provider.GetRequiredService<ClusterList>())
         .AddScoped<ClusterChoice>()
+        .AddScoped<ConnectionActions>()
         // These types are not disposable, because the end of a request would dispose them.
         .AddScoped(static provider => provider.GetRequiredService<ClusterChoice>().Cluster.Gateway)
         .AddScoped(static provider => provider.GetRequiredService<ClusterChoice>().Cluster.Poller)

@@ -3,13 +3,15 @@ namespace RocketAspire.Console.Cluster;
 /// <summary>The cluster of a request or page. Its address names the cluster, and else it is the first.</summary>
 public sealed class ClusterChoice(ClusterList clusters)
 {
-    private ConsoleCluster? _chosen;
-
-    public ConsoleCluster Cluster => _chosen ?? clusters.First;
+    /// <summary>Stays the same when the list changes, as the other services of the page do.</summary>
+    public ConsoleCluster Cluster => field ??= clusters.Find(Name) ?? clusters.First;
 
     /// <summary>The name in the address; null when it names none.</summary>
-    public string? Name => _chosen?.Name;
+    public string? Name { get; private set; }
 
-    /// <summary>Chooses a cluster before anything of it is used. An unknown name, of a removed cluster, leaves the first.</summary>
-    public void Choose(string? name) => _chosen = clusters.Find(name);
+    /// <summary>The cluster that has the page's name now: another after a change of its settings, and null after its removal.</summary>
+    public ConsoleCluster? Listed => clusters.Find(Name ?? Cluster.Name);
+
+    /// <summary>Chooses a cluster before anything of it is used.</summary>
+    public void Choose(string? name) => Name = name;
 }

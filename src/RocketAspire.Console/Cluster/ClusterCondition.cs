@@ -13,6 +13,7 @@ public sealed record ClusterCondition(string Text, string Colour)
         if (now.At == default) return new("Asking the cluster…", "");
         if (now.Problem is not null) return new("no answer", "bad");
         if (now.Refusal is not null) return new("refuses", "bad");
+        if (now.MixesClusters) return new("mixed clusters", "bad");
         if (now.Groups.Count == 0) return new("no broker", "bad");
         if (now.Groups.Any(static group => group.Master is null)) return new("no master", "bad");
         if (now.Groups.Any(static group => group.Master!.StoreProblem is not null)) return new("stores nothing", "bad");

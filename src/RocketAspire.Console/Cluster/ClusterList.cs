@@ -1,6 +1,4 @@
-using RocketAspire.Client;
 using RocketAspire.Console.Settings;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -8,21 +6,27 @@ namespace RocketAspire.Console.Cluster;
 /// The clusters of this console: first that of <c>--namesrv</c>, then those of the settings file, which pages and editors change.
 /// Thread-safe.
 /// </summary>
+/// <remarks>A cluster with changed settings is a new <see cref="ConsoleCluster"/>, so no state passes to another cluster.</remarks>
 public sealed class ClusterList : IHostedService
 {
     private readonly Lock _lock = new();
-    private readonly ConsoleOptions _options;
+    private readonly ClusterEntries _entries;
     private readonly SettingsStore _settings;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _loggers;
     private volatile IReadOnlyList<ConsoleCluster> _all = [];
-    private bool _isRunning;
+
+    /// <summary>The last exchange of clusters; null while the list doesn't run.</summary>
+    private Task? _exchange;
 
     public ClusterList(ConsoleOptions options, SettingsStore settings, TimeProvider time, ILoggerFactory loggers)
     {
-        (_options, _settings, _time, _loggers) = (options, settings, time, loggers);
+        (_entries, _settings, _time, _loggers) = (new(options), settings, time, loggers);
         Update();
     }
+
+    /// <summary>Raised after the settings have changed, on any thread.</summary>
+    public event Action? Changed;
 
     /// <summary>At least one.</summary>
     public IReadOnlyList<ConsoleCluster> All => _all;
@@ -35,40 +39,31 @@ public sealed class ClusterList : IHostedService
 
     public ConsoleCluster? Find(string? name) => _all.FirstOrDefault(one => one.Name == name);
 
-    /// <summary>Whether the settings file contains a cluster, so that users can remove it.</summary>
-    public bool IsInSettings(string name) =>
-        !(_options.HasNameServers && name == ConsoleOptions.FirstCluster) && _settings.Current.Clusters.Any(one => one.Name == name);
-
-    /// <summary>
-    /// Adds a cluster to settings. The first one would replace the cluster at the default address, so that one becomes a setting too.
-    /// </summary>
-    public ConsoleSettings Add(ConsoleSettings settings, ClusterSettings cluster) => settings with
+    public Task StartAsync(CancellationToken cancellationToken)
     {
-        Clusters =
-        [
-            .. settings.Clusters.Count == 0 && !_options.HasNameServers
-                ? [new ClusterSettings
-                {
-                    Name = ConsoleOptions.FirstCluster, Namesrv = string.Join(';', _options.NameServers), Cluster = _options.Cluster,
-                    Tls = _options.Tls, TrustAny = _options.TrustsAny,
-                }]
-                : settings.Clusters,
-            cluster,
-        ],
-    };
-
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        IReadOnlyList<ConsoleCluster> all;
-        lock (_lock) (_isRunning, all) = (true, _all);
-        foreach (var cluster in all) await cluster.StartAsync().ConfigureAwait(false);
         _settings.Changed += Update;
+        lock (_lock) return _exchange = ExchangeAsync(Task.CompletedTask, [], _all);
     }
 
-    public async Task StopAsync(CancellationToken cancellationToken)
+    public Task StopAsync(CancellationToken cancellationToken)
     {
         _settings.Changed -= Update;
-        await Task.WhenAll(_all.Select(static cluster => cluster.StopAsync())).ConfigureAwait(false);
+        lock (_lock)
+        {
+            var last = _exchange;
+            _exchange = null;
+            return last is null ? Task.CompletedTask : ExchangeAsync(last, _all, []);
+        }
+    }
+
+    /// <summary>Stops before it starts, because a successor may read the history that its predecessor stores.</summary>
+    private static async Task ExchangeAsync(Task earlier, IReadOnlyList<ConsoleCluster> former, IReadOnlyList<ConsoleCluster> next)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(former.Except(next).Select(static removed => removed.StopAsync())).ConfigureAwait(false);
+        foreach (var added in next.Except(former)) await added.StartAsync().ConfigureAwait(false);
+        if (next.Count == 0) return;
+        foreach (var removed in former.Except(next)) removed.Poller.End();
     }
 
     /// <summary>Starts new clusters and stops removed ones. Others keep running.</summary>
@@ -76,46 +71,20 @@ public sealed class ClusterList : IHostedService
     {
         lock (_lock)
         {
-            var next = Wanted()
-                .Select(wanted =>
-                    _all.FirstOrDefault(one => one.Name == wanted.Name && one.Options.IsSameCluster(wanted.Options))
-                    ?? new ConsoleCluster(wanted.Name, wanted.Options, _time, _loggers)
-                )
-                .ToList();
             var former = _all;
-            _all = next;
-            if (!_isRunning) return;
-            foreach (var added in next.Except(former)) _ = added.StartAsync();
-            foreach (var removed in former.Except(next)) _ = RemoveAsync(removed);
+            _all = [.. _entries.Of(_settings.Current).Select(KeepOrCreate)];
+            if (_exchange is not null) _exchange = ExchangeAsync(_exchange, former, _all);
         }
+
+        Changed?.Invoke();
     }
 
-    private static async Task RemoveAsync(ConsoleCluster cluster)
+    private ConsoleCluster KeepOrCreate(ClusterSettings entry)
     {
-        await cluster.StopAsync().ConfigureAwait(false);
-        cluster.Poller.End();
-    }
-
-    private IEnumerable<(string Name, ConsoleOptions Options)> Wanted()
-    {
-        var settings = _settings.Current.Clusters;
-        if (_options.HasNameServers || settings.Count == 0) yield return (ConsoleOptions.FirstCluster, _options);
-        foreach (var one in settings.Where(one => !_options.HasNameServers || one.Name != ConsoleOptions.FirstCluster))
-        {
-            yield return (
-                one.Name,
-                _options with
-                {
-                    NameServers = NameServerList.Parse(one.Namesrv),
-                    Credentials = one.AccessKey is { Length: > 0 } key ? new AclCredentials(key, one.SecretKey ?? "") : null,
-                    Cluster = one.Cluster is { Length: > 0 } cluster ? cluster : null,
-                    ExpectedGroups = [],
-                    Context = null,
-                    Tls = one.Tls || one.TrustAny,
-                    TrustsAny = one.TrustAny,
-                    VipChannel = one.Vip,
-                }
-            );
-        }
+        var (options, former) = (_entries.OptionsOf(entry), Find(entry.Name));
+        if (former is not null && former.Options.IsSameCluster(options)) return former;
+        var cluster = new ConsoleCluster(entry.Name, options, _time, _loggers);
+        if (former is not null) cluster.Gateway.KeepGroupsOf(former.Gateway);
+        return cluster;
     }
 }

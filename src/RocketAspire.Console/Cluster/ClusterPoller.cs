@@ -2,10 +2,10 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>An administrator has removed the cluster while its pages were open.</summary>
-public sealed class ClusterRemovedException() : RocketMQException("this cluster was removed from the console")
+/// <summary>An administrator has removed the cluster or changed its connection while its pages were open.</summary>
+public sealed class ClusterRemovedException() : RocketMQException("this cluster was removed from the console, or has another connection")
 {
-    public override string Advice => "choose another one on the page All clusters";
+    public override string Advice => "load this page again, or choose another cluster on the page All clusters";
 }
 
 /// <summary>Reads the state of the cluster every few seconds. All pages of all users share the result.</summary>

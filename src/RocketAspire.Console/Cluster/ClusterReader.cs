@@ -12,17 +12,18 @@ namespace RocketAspire.Console.Cluster;
 /// <summary>Reads the state of the cluster. Only the poller calls it, and never twice at the same time.</summary>
 public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
 {
+    private readonly RocketMQAdmin _ofAllClusters = new(gateway.Connection);
     private readonly RuntimeReader _runtime = new(time);
     private readonly DeadLetterReader _deadLetters = new();
     private readonly ProgressReader _progress = new(time);
     private readonly ControllerReader _controllers = new();
-    private RocketMQConnection? _connection;
     private readonly ReplicaMarks _replicas = new(time);
-    private NodeRoster _roster = new([]);
-    private TimelineRecorder _timeline = new();
+    private readonly TimelineRecorder _timeline = new();
 
     /// <inheritdoc cref="ConsoleOptions.Nodes"/>
     public IReadOnlyList<ExpectedNode> Expected { get; init; } = [];
+
+    private NodeRoster Roster => field ??= new(gateway.Target.Among(Expected));
 
     internal GroupRowReader Groups { get; } = new(gateway, time);
 
@@ -31,8 +32,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     /// <summary>Reads name servers and brokers, which each poll refreshes.</summary>
     public async Task<ClusterSnapshot> ReadNodesAsync(ClusterSnapshot last, CancellationToken cancellationToken)
     {
-        ForgetFormerCluster();
-        var admin = gateway.Admin;
         var nameServers = await Task.WhenAll(gateway.NameServers.Select(address => ReadNameServerAsync(address, cancellationToken)))
             .ConfigureAwait(false);
         var states = nameServers.Select(n => n.State with { Name = Expected.FirstOrDefault(node => node.Address == n.State.Address)?.Name })
@@ -43,16 +42,17 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             {
                 At = time.GetUtcNow(),
                 NameServers = states,
+                SelectedCluster = gateway.Target.Cluster,
                 Problem = new RocketMQNameServersUnavailableException([.. nameServers.Select(static n => (n.State.Address, n.Failure!))]),
             });
         }
 
-        var view = await gateway.ViewOfAsync(admin, [.. nameServers.Select(static n => n.Info).OfType<ClusterInfo>()], cancellationToken)
+        var view = await gateway.ViewOfAsync([.. nameServers.Select(static n => n.Info).OfType<ClusterInfo>()], cancellationToken)
             .ConfigureAwait(false);
         var askedAt = time.GetTimestamp();
         var nodes = await ReadBrokersAsync(view, cancellationToken).ConfigureAwait(false);
         var sizes = nodes.CountBy(static node => node.Group).Where(group => view.Nodes.Any(node => node.BrokerName == group.Key));
-        gateway.Shown = (admin.Calls.Connection, [.. sizes.Select(static group => new ExpectedGroup(group.Key, Nodes: group.Value))]);
+        gateway.Shown = [.. sizes.Select(static group => new ExpectedGroup(group.Key, Nodes: group.Value))];
         var cluster = gateway.Target.Cluster ?? nodes.FirstOrDefault()?.Cluster ?? "";
         var groups = nodes
             .GroupBy(static node => (node.Cluster, node.Group))
@@ -65,6 +65,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             At = time.GetUtcNow(),
             Problem = null,
             NameServers = states,
+            SelectedCluster = gateway.Target.Cluster,
             Groups = await Task.WhenAll(groups.Select(group => WithRouteAsync(group, cancellationToken))).ConfigureAwait(false),
         });
     }
@@ -154,21 +155,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         }
     }
 
-    private void ForgetFormerCluster()
-    {
-        if (ReferenceEquals(_connection, gateway.Connection)) return;
-        _connection = gateway.Connection;
-        _roster = new(gateway.Target.Among(Expected));
-        _timeline = new();
-        _runtime.Clear();
-        _replicas.Clear();
-        _deadLetters.Clear();
-        _progress.Clear();
-        _controllers.Clear();
-        Groups.Clear();
-        Topics.Clear();
-    }
-
     private async Task<(NameServerState State, ClusterInfo? Info, Exception? Failure)> ReadNameServerAsync(
         string address,
         CancellationToken cancellationToken
@@ -177,17 +163,14 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         var start = time.GetTimestamp();
         try
         {
-            var info = await gateway.Admin.GetClusterInfoAsync(address, cancellationToken).ConfigureAwait(false);
-            return (
-                new NameServerState(
-                    address,
-                    null,
-                    time.GetElapsedTime(start),
-                    [.. info.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).Order(StringComparer.Ordinal)]
-                ),
-                info,
-                null
-            );
+            var all = await _ofAllClusters.GetClusterInfoAsync(address, cancellationToken).ConfigureAwait(false);
+            var info = all.Of(gateway.Target.Cluster);
+            var brokers = info.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).Order(StringComparer.Ordinal);
+            var state = new NameServerState(address, null, time.GetElapsedTime(start), [.. brokers])
+            {
+                Clusters = [.. all.BrokerAddrTable.Values.Select(static group => group.Cluster).Distinct()],
+            };
+            return (state, info, null);
         }
         catch (Exception e) when (IsClusterFault(e))
         {
@@ -217,13 +200,13 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     private async Task<BrokerState[]> ReadBrokersAsync(BrokerView view, CancellationToken cancellationToken)
     {
         while (gateway.Forgotten.TryDequeue(out var group))
-            if (!view.Nodes.Any(node => node.BrokerName == group)) _roster.Forget(group);
+            if (!view.Nodes.Any(node => node.BrokerName == group)) Roster.Forget(group);
         var registered = view.Nodes.DistinctBy(static node => (node.BrokerName, node.Address)).Select(static node =>
             new BrokerState { Cluster = node.Cluster, Group = node.BrokerName, Id = node.BrokerId, Address = node.Address });
         var listed = await Task.WhenAll(registered.Select(node => ReadNodeAsync(node, cancellationToken))).ConfigureAwait(false);
-        var unlisted = await Task.WhenAll(_roster.Unlisted(listed).Select(node => ReadNodeAsync(node, cancellationToken)))
+        var unlisted = await Task.WhenAll(Roster.Unlisted(listed).Select(node => ReadNodeAsync(node, cancellationToken)))
             .ConfigureAwait(false);
-        return await Task.WhenAll(_roster.Merge(listed, unlisted, time.GetUtcNow()).Select(WithRuntimeAsync)).ConfigureAwait(false);
+        return await Task.WhenAll(Roster.Merge(listed, unlisted, time.GetUtcNow()).Select(WithRuntimeAsync)).ConfigureAwait(false);
 
         Task<BrokerState> WithRuntimeAsync(BrokerState node)
         {

@@ -19,6 +19,9 @@ public sealed record NameServerState(string Address, string? Problem, TimeSpan T
     /// <summary>Null unless an AppHost has named it.</summary>
     public string? Name { get; init; }
 
+    /// <summary>The brokerClusterNames that it knows, also those that are not selected.</summary>
+    public IReadOnlyList<string> Clusters { get; init; } = [];
+
     public bool Answers => Problem is null;
 
     public int Nodes => Brokers.Count;
@@ -226,6 +229,17 @@ public sealed record ClusterSnapshot
     public IReadOnlyList<string> Gaps { get; init; } = [];
 
     public IReadOnlyList<NameServerState> NameServers { get; init; } = [];
+
+    /// <inheritdoc cref="ConsoleOptions.Cluster"/>
+    public string? SelectedCluster { get; init; }
+
+    /// <summary>The clusters that the name servers know, when the selected one is not among them; else empty.</summary>
+    public IReadOnlyList<string> ClustersInstead => SelectedCluster is null || Groups.Count > 0 ? []
+        : [.. NameServers.SelectMany(static server => server.Clusters).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>Whether two name servers have brokers but none in common, as those of different clusters do.</summary>
+    public bool MixesClusters => NameServers.Where(static server => server.Nodes > 0).ToList() is var filled
+        && filled.Exists(one => filled.Exists(other => !one.Brokers.Intersect(other.Brokers).Any()));
 
     public IReadOnlyList<BrokerGroupState> Groups { get; init; } = [];
 

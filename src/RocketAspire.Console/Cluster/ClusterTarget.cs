@@ -28,11 +28,15 @@ public sealed record ClusterTarget(
     public static ClusterTarget Of(ConsoleOptions options) => new(options.NameServers, options.Credentials, options.Tls, options.VipChannel)
     {
         Trust = options.TrustsAny ? options.AnyTrust : options.Trust,
+        TrustsAny = options.TrustsAny,
         Cluster = options.Cluster,
     };
 
     /// <summary>Decides which certificates the console accepts.</summary>
     public TlsClient Trust { get; init; } = SystemTrust;
+
+    /// <inheritdoc cref="ConsoleOptions.TrustsAny"/>
+    public bool TrustsAny { get; init; }
 
     /// <inheritdoc cref="ConsoleOptions.Cluster"/>
     public string? Cluster { get; init; }
@@ -41,13 +45,18 @@ public sealed record ClusterTarget(
     public bool IsSame(ClusterTarget other) =>
         NameServers.SequenceEqual(other.NameServers) && this == other with { NameServers = NameServers };
 
-    /// <summary>Returns the nodes of an AppHost if this is its cluster. Users can add other clusters, or switch this one.</summary>
+    /// <summary>Returns the nodes of an AppHost if this is its cluster. Users can add other clusters.</summary>
     internal IReadOnlyList<ExpectedNode> Among(IReadOnlyList<ExpectedNode> nodes) =>
         Cluster is null && nodes.Any(node => NameServers.Contains(node.Address)) ? nodes : [];
 
-    /// <summary>Logs contain this text, so it has no secret key.</summary>
-    public override string ToString() =>
-        $"{string.Join(';', NameServers)}{(Tls ? ", with TLS" : "")}{(VipChannel ? ", through the VIP port" : "")}{(Credentials is { } account ? $", as {account.AccessKey}" : "")}";
+    /// <summary>Logs contain this text, so it has no secret key. Saved corrections contain it too, and a new wording ends them.</summary>
+    public override string ToString() => string.Concat(
+        string.Join(';', NameServers),
+        Cluster is null ? "" : $", cluster {Cluster}",
+        Tls ? ", with TLS" : "",
+        TrustsAny ? ", any certificate" : "",
+        VipChannel ? ", through the VIP port" : "",
+        Credentials is null ? "" : $", as {Credentials.AccessKey}");
 
     public RocketMQConnection Connect(ILoggerFactory loggers) => new(
         new RocketMQClientOptions

@@ -17,8 +17,6 @@ internal sealed class ControllerReader
     private DateTimeOffset _foundAt;
     private int _masters;
 
-    public void Clear() => (_addresses, _foundAt) = ([], default);
-
     public async Task<ClusterSnapshot> ReadAsync(RocketMQAdmin admin, ClusterSnapshot now, CancellationToken cancellationToken)
     {
         if (now.At - _foundAt > FindInterval || now.Masters.Count > _masters)

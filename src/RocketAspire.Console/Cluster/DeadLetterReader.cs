@@ -22,13 +22,6 @@ internal sealed class DeadLetterReader
     /// <summary>What the brokers still keep, of the groups that were read so far.</summary>
     public IReadOnlyDictionary<string, DeadLetterStock> Kept => new Dictionary<string, DeadLetterStock>(_kept, StringComparer.Ordinal);
 
-    public void Clear()
-    {
-        _kept.Clear();
-        _counts.Clear();
-        (_readAt, _turn, _hasAll) = (default, 0, false);
-    }
-
     /// <returns>
     /// The number of dead letters that each group has ever had, also those that the brokers have deleted since. Null during the first
     /// round.

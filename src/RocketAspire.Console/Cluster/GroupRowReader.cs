@@ -31,7 +31,7 @@ internal sealed class GroupRowReader(ClusterGateway gateway, TimeProvider time)
     private const int Largest = 50;
 
     private readonly ConcurrentDictionary<string, LagReader> _readers = new(StringComparer.Ordinal);
-    private RetryCounter _retries = new(time);
+    private readonly RetryCounter _retries = new(time);
 
     public RequestTurns Turns { get; } = new(RequestsPerSecond, time);
 
@@ -41,12 +41,6 @@ internal sealed class GroupRowReader(ClusterGateway gateway, TimeProvider time)
             Uneven = now.Uneven,
             IsShortened = now.Shortened.Contains(group),
         };
-
-    public void Clear()
-    {
-        _readers.Clear();
-        _retries = new(time);
-    }
 
     /// <summary>Creates a reader for the page of a group, which begins with what the list knows.</summary>
     public LagReader Open(string group)

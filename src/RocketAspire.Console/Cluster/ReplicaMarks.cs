@@ -7,8 +7,6 @@ internal sealed class ReplicaMarks(TimeProvider time)
 {
     private readonly Dictionary<(string Cluster, string Group), ReplicaCheck> _checks = [];
 
-    public void Clear() => _checks.Clear();
-
     /// <summary>Marks the replicas that don't keep up. One whose answer is late keeps the mark of the last poll.</summary>
     /// <param name="askedAt">The timestamp at which this poll began to ask the brokers.</param>
     public BrokerGroupState AddTo(BrokerGroupState group, ClusterSnapshot last, long askedAt)

@@ -16,8 +16,6 @@ internal sealed class RuntimeReader(TimeProvider time)
 
     private readonly ConcurrentDictionary<string, (Task<Reading> Newest, Reading? Before)> _nodes = new(StringComparer.Ordinal);
 
-    public void Clear() => _nodes.Clear();
-
     public void Forget(string address) => _nodes.TryRemove(address, out _);
 
     /// <summary>Adds the newest figures to a broker that runs. Without an answer they are unknown, and its health stays.</summary>

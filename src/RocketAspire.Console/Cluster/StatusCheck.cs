@@ -1,4 +1,6 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Operations.Health;
 using RocketAspire.Remoting.Tls;
 
@@ -32,30 +34,8 @@ public static class StatusCheck
         }
         var answering = now.NameServers.Where(static server => server.Answers).ToList();
         if (answering.Count == 0) return findings;
-        var all = answering.SelectMany(static server => server.Brokers).Distinct(StringComparer.Ordinal).ToList();
-        foreach (var server in answering.Where(server => server.Nodes < all.Count))
-        {
-            findings.Add(
-                new(
-                    false,
-                    "a name server lacks brokers that others know:",
-                    $"{server.Address}: {string.Join(", ", all.Except(server.Brokers))}",
-                    "list all name servers in each broker's namesrvAddr; if they are listed, the network between broker and name server is broken"
-                )
-            );
-        }
-        if (now.Groups.Count == 0)
-        {
-            findings.Add(
-                new(
-                    false,
-                    "no broker is registered",
-                    "",
-                    "start a broker with namesrvAddr set to these name servers; a running broker registers within half a minute"
-                )
-            );
-            return findings;
-        }
+        findings.AddRange(CompareLists(now, answering));
+        if (now.Groups.Count == 0) return [.. findings, WhyEmpty(now)];
 
         foreach (var group in now.Groups) CheckGroup(group, [.. answering.Select(static server => server.Address)], findings);
         foreach (var (name, conflict) in now.GroupConflicts)
@@ -70,10 +50,11 @@ public static class StatusCheck
             );
         }
         var topics = now.Topics.Count(static topic =>
-            topic.Kind is not (Client.TopicKind.System or Client.TopicKind.Retry or Client.TopicKind.DeadLetter)
+            topic.Kind is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter)
         );
         const string CreateOne = "create a topic on the page Topics, or set autoCreateTopicEnable=true so that brokers create topics";
-        if (now.Refusal is null)
+        // The topics of a group without a master are unknown.
+        if (now.Refusal is null && (topics > 0 || now.Groups.All(static group => group.Master is not null)))
         {
             findings.Add(topics > 0
                 ? new(true, "user topics:", topics.ToString(System.Globalization.CultureInfo.InvariantCulture))
@@ -83,18 +64,18 @@ public static class StatusCheck
     }
 
     /// <summary>Tests whether silent name servers answer with the opposite TLS setting.</summary>
-    public static async Task<IReadOnlyList<StatusFinding>> TlsAsync(ClusterGateway gateway)
+    public static async Task<IReadOnlyList<StatusFinding>> TlsAsync(ClusterTarget target)
     {
-        var target = gateway.Target;
         foreach (var server in target.NameServers)
         {
             try
             {
                 // The other side of this test is a plain connection, so an unchecked certificate gives nothing more away.
                 var opposite = target with { NameServers = [server], Tls = !target.Tls, Trust = TlsClient.TrustingAll };
-                await gateway.TestAsync(opposite).ConfigureAwait(false);
+                await using var connection = opposite.Connect(NullLoggerFactory.Instance);
+                await new RocketMQAdmin(connection).GetClusterInfoAsync(server).ConfigureAwait(false);
             }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e) && e is not TargetTestException)
+            catch (Exception e) when (ClusterReader.IsClusterFault(e))
             {
                 continue;
             }
@@ -109,6 +90,35 @@ public static class StatusCheck
 
         return [];
     }
+
+    private static IEnumerable<StatusFinding> CompareLists(ClusterSnapshot now, List<NameServerState> answering)
+    {
+        if (now.MixesClusters)
+        {
+            var lists = string.Join("; ", answering.Select(static server => $"{server.Address}: {string.Join(", ", server.Brokers)}"));
+            const string Advice = "keep only the name servers of one cluster, and add the other one on the page All clusters";
+            return [new(false, "name servers have no broker in common, so they belong to different clusters:", lists, Advice)];
+        }
+
+        var all = answering.SelectMany(static server => server.Brokers).Distinct(StringComparer.Ordinal).ToList();
+        return answering.Where(server => server.Nodes < all.Count).Select(server => new StatusFinding(
+            false,
+            "a name server lacks brokers that others know:",
+            $"{server.Address}: {string.Join(", ", all.Except(server.Brokers))}",
+            "list all name servers in each broker's namesrvAddr; if they are listed, the network between broker and name server is broken"));
+    }
+
+    private static StatusFinding WhyEmpty(ClusterSnapshot now) => now.ClustersInstead.Count > 0
+        ? new(
+            false,
+            "the name servers don't know the selected cluster, only:",
+            $"{string.Join(", ", now.ClustersInstead)} (≠ {now.SelectedCluster})",
+            "correct brokerClusterName in the connection above, or in --cluster; letter case matters")
+        : new(
+            false,
+            "no broker is registered",
+            "",
+            "start a broker with namesrvAddr set to these name servers; a running broker registers within half a minute");
 
     private static void CheckGroup(BrokerGroupState group, IReadOnlyList<string> nameServers, List<StatusFinding> findings)
     {
@@ -128,7 +138,12 @@ public static class StatusCheck
             }
             if (node.Refusal is { } refusal)
                 findings.Add(new(false, "broker refuses this console:", $"{node.Address} ({refusal.Text})", refusal.Advice));
-            if (node.Health == BrokerHealth.Gone)
+            if (node is { Health: BrokerHealth.Gone, StillRuns: true })
+            {
+                const string Advice = "check its namesrvAddr, and the network between it and the name servers";
+                findings.Add(new(false, "broker runs, but no name server lists it:", node.Address, Advice));
+            }
+            else if (node.Health == BrokerHealth.Gone)
             {
                 findings.Add(
                     new(false, "broker is no longer registered:", node.Address,
@@ -200,6 +215,15 @@ public static class StatusCheck
 
     private static StatusFinding MasterOf(BrokerGroupState group)
     {
+        if (!group.Nodes.Any(static node => node.Answers))
+        {
+            return new(
+                false,
+                "no broker of the group answers, so its messages can be neither read nor written:",
+                group.Name,
+                "start its brokers if they still have their stores, or else run rocketmq recover"
+            );
+        }
         if (group.Master is null)
         {
             return new(

@@ -22,8 +22,6 @@ internal sealed class TopicRowReader(ClusterGateway gateway, TimeProvider time)
 
     public RequestTurns Turns { get; } = new(RequestsPerSecond, time);
 
-    public void Clear() => _readings.Clear();
-
     public async Task<IReadOnlyDictionary<string, TopicRow>> ReadAsync(ClusterSnapshot now, CancellationToken cancellationToken)
     {
         var topics = now.RankedTopics()

@@ -10,6 +10,9 @@ public sealed record ConsoleSettings
     /// <summary>The clusters beside the one of <c>--namesrv</c>; without that switch, all of them.</summary>
     public IReadOnlyList<ClusterSettings> Clusters { get; set; } = [];
 
+    /// <summary>What pages have made of the cluster of the switches; null: nothing.</summary>
+    public IReadOnlyList<ClusterSettings>? Corrections { get; set; }
+
     public AlertSettings Alerts { get; set; } = new();
 }
 
@@ -39,6 +42,11 @@ public sealed record ClusterSettings
 
     /// <summary>Whether the console uses the VIP port of brokers.</summary>
     public bool Vip { get; set; }
+
+    /// <summary>Only in a correction: the switches whose place it takes. Without a secret key of its own, it uses theirs.</summary>
+    public string? Replaces { get; set; }
+
+    internal bool IsOfSwitches => Replaces is not null;
 
     /// <summary>Logs may contain this text, so it has no secret key.</summary>
     public override string ToString() => $"{Name} ({Namesrv})";

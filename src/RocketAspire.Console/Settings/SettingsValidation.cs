@@ -8,6 +8,8 @@ namespace RocketAspire.Console.Settings;
 /// <summary>Finds wrong values in settings, from the file and from pages alike.</summary>
 public static class SettingsValidation
 {
+    internal const string HalfAccount = "accessKey and secretKey belong together";
+
     /// <summary>One line with the first wrong value and the allowed ones; null when all are right.</summary>
     public static string? WhyInvalid(ConsoleSettings settings) => Mistakes(settings).FirstOrDefault().Why;
 
@@ -19,7 +21,11 @@ public static class SettingsValidation
         {
             if (WhyInvalid(cluster) is { } why) yield return ($"clusters[{i}]", $"cluster '{cluster.Name}': {why}");
             if (!names.Add(cluster.Name)) yield return ($"clusters[{i}].name", $"cluster '{cluster.Name}' occurs twice; rename one");
+            if (cluster.IsOfSwitches) yield return ($"clusters[{i}].replaces", "only a correction has the key replaces; remove it");
         }
+
+        foreach (var (i, correction) in (settings.Corrections ?? []).Index())
+            if (WhyInvalid(correction) is { } why) yield return ($"corrections[{i}]", $"correction: {why}");
 
         if (Mistake(settings.Alerts.Rules) is var (key, wrong)) yield return ($"alerts.rules.{key}", wrong);
         names.Clear();
@@ -37,7 +43,8 @@ public static class SettingsValidation
             && cluster.Name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
         if (!isName) return "a name is 1 to 40 letters, digits and . _ -";
         if (!NameServerList.TryParse(cluster.Namesrv, out _, out var problem)) return problem;
-        return string.IsNullOrEmpty(cluster.AccessKey) != string.IsNullOrEmpty(cluster.SecretKey) ? "accessKey and secretKey belong together" : null;
+        var (hasKey, hasSecret) = (!string.IsNullOrEmpty(cluster.AccessKey), !string.IsNullOrEmpty(cluster.SecretKey));
+        return hasKey == hasSecret || (hasKey && cluster.IsOfSwitches) ? null : HalfAccount;
     }
 
     public static string? WhyInvalid(AlertTarget target)

@@ -2,6 +2,22 @@
 window.rocketaspire = {
   keep: (name, value) => { document.cookie = `${name}=${value};path=/;max-age=31536000;samesite=strict`; },
   theme: (dark) => { document.body.className = dark ? 'dark' : 'light'; },
+  // Until the user chooses colours, an open page follows those of the system.
+  followSystem: (layout) => {
+    const scheme = window.rocketaspire.scheme;
+    scheme.onchange = () => {
+      if (document.cookie.includes('rocketaspire-theme=')) return;
+      window.rocketaspire.theme(scheme.matches);
+      layout.invokeMethodAsync('ShowDark', scheme.matches);
+    };
+    scheme.onchange();
+  },
+  scheme: matchMedia('(prefers-color-scheme: dark)'),
+  // Afterwards, the page shows the notice with this id.
+  reload: (notice) => {
+    sessionStorage.setItem('rocketaspire-reloaded', notice);
+    location.reload();
+  },
   language: (language) => { document.documentElement.lang = language; },
   // Puts a choice into the page's address. The user may have left the page since.
   choose: (address) => {
@@ -10,16 +26,14 @@ window.rocketaspire = {
   download: (address) => { const link = document.createElement('a'); link.href = address; link.download = ''; link.click(); }
 };
 // A restarted console has lost the state of open pages. Reload the page as soon as the console answers, and show a notice.
-const reloadPage = () => fetch('/health', { cache: 'no-store' }).then(() => {
-  sessionStorage.setItem('rocketaspire-reloaded', 'yes');
-  location.reload();
-}).catch(() => setTimeout(reloadPage, 2000));
+const reloadPage = () => fetch('/health', { cache: 'no-store' }).then(() => window.rocketaspire.reload('reloaded'))
+  .catch(() => setTimeout(reloadPage, 2000));
 document.getElementById('components-reconnect-modal')?.addEventListener('components-reconnect-state-changed', (event) => {
   document.body.toggleAttribute('data-lost', event.detail.state !== 'hide');
   if (event.detail.state === 'rejected' || event.detail.state === 'failed') reloadPage();
 });
-const reloaded = document.getElementById('reloaded');
-if (reloaded && sessionStorage.getItem('rocketaspire-reloaded')) {
+const reloaded = document.getElementById(sessionStorage.getItem('rocketaspire-reloaded'));
+if (reloaded) {
   sessionStorage.removeItem('rocketaspire-reloaded');
   reloaded.hidden = false;
   reloaded.querySelector('button')?.addEventListener('click', () => { reloaded.hidden = true; });
