@@ -28,6 +28,7 @@ public sealed class ConnectionPageTests
         await ops.GetByRole(AriaRole.Button, new() { Name = "Test and use only this" }).ClickAsync();
         await Assertions.Expect(ops.Locator("#ops-replaces")).ToContainTextAsync(Down);
         await Assertions.Expect(topics.Locator("#reconnected")).ToBeVisibleAsync();
+        await BrowserSession.WaitUntilConnectedAsync(topics);
         await Assertions.Expect(topics.GetByRole(AriaRole.Link, new() { Name = "orders" })).ToBeVisibleAsync();
         Assert.Empty(browser.Errors);
 
