@@ -114,6 +114,20 @@ public sealed class SkipTests
         Assert.Null(console.Offsets.LastChange(topic, Group));
     }
 
+    [Theory]
+    [InlineData("127.0.0.1:1", false)]
+    [InlineData(null, true)]
+    public async Task An_undo_takes_an_entry_of_an_earlier_release_and_none_of_another_cluster(string? nameServer, bool isOffered)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a");
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers);
+
+        var change = new Audit.Change("Offsets changed", $"orders → {Group}", "broker-a:0=3");
+        console.Audit.Add(null, console.Actions.ClusterName, change, nameServers: nameServer is null ? null : [nameServer]);
+
+        Assert.Equal(isOffered, console.Offsets.LastChange("orders", Group) is not null);
+    }
+
     private static async Task<string> BacklogAsync(EmbeddedCluster cluster, ConsoleServices console, int messages)
     {
         var topic = await cluster.TopicAsync();

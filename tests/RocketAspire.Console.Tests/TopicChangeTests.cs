@@ -93,19 +93,16 @@ public sealed class TopicChangeTests
     }
 
     [Fact]
-    public async Task A_preview_does_not_hold_for_another_cluster()
+    public async Task Name_servers_of_two_clusters_allow_no_change()
     {
         await using var first = await EmbeddedCluster.StartAsync("broker-a");
-        await using var second = await EmbeddedCluster.StartAsync("broker-a");
-        await using var console = await ConsoleServices.StartAsync(first.NameServers);
-        await Task.WhenAll(first.TopicAsync(topic: "orders"), second.TopicAsync(topic: "orders"));
-        var deletion = console.Topics.Delete("orders");
-        await deletion.PreviewAsync();
-        console.Gateway.Switch(new([second.NameServers]));
+        await using var second = await EmbeddedCluster.StartAsync("broker-b");
+        await using var console = await ConsoleServices.StartAsync($"{first.NameServers};{second.NameServers}");
+        var topic = await second.TopicAsync();
 
-        await Assert.ThrowsAsync<OperationException>(deletion.TryApplyAsync);
+        var refusal = await Assert.ThrowsAsync<OperationException>(console.Topics.Delete(topic).ConfirmAsync);
 
-        Assert.NotEmpty(await SettingsAsync(second, "orders"));
+        Assert.Contains("different clusters", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task<IReadOnlyDictionary<string, TopicConfig>> SettingsAsync(EmbeddedCluster cluster, string topic) =>

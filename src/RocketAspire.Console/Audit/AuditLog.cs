@@ -54,9 +54,10 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         lock (_gate) return new([.. Entries.Where(selects)], _isCut);
     }
 
-    public void Add(string? user, string cluster, Change change, string? problem = null)
+    public void Add(string? user, string cluster, Change change, string? problem = null, IReadOnlyList<string>? nameServers = null)
     {
-        var entry = new AuditEntry(time.GetUtcNow(), user, cluster, change.Action, change.Subject, change.Before, change.After, problem);
+        var entry = new AuditEntry(
+            time.GetUtcNow(), user, cluster, change.Action, change.Subject, change.Before, change.After, problem, nameServers);
         lock (_gate)
         {
             var entries = Loaded();

@@ -20,6 +20,7 @@ public sealed record Change(string Action, string Subject, string? Before = null
 /// <param name="Before"><see cref="Change.Before"/>.</param>
 /// <param name="After"><see cref="Change.After"/>.</param>
 /// <param name="Problem">Why the change failed; a part of it may have succeeded. Null after success.</param>
+/// <param name="NameServers">Those of the cluster; null in the entries of 0.5.0.</param>
 public sealed record AuditEntry(
     DateTimeOffset At,
     string? User,
@@ -28,5 +29,6 @@ public sealed record AuditEntry(
     string Subject,
     string? Before,
     string? After,
-    string? Problem
+    string? Problem,
+    IReadOnlyList<string>? NameServers = null
 );

@@ -15,6 +15,7 @@ public abstract class ChangeSource(ClusterActions actions, ClusterGateway gatewa
     /// <summary>Begins a change that reaches all brokers, unless they belong to several clusters.</summary>
     private protected PendingChange Begin(Change change, Func<OperationContext, Task<Proposal>> plan) => BeginOnOne(change, async call =>
     {
+        if (actions.MixesClusters) throw new OperationException(L["the name servers belong to different clusters; correct them on Ops"]);
         await Lookup.ClusterAsync(call, isNeeded: true).ConfigureAwait(false);
         return await plan(call).ConfigureAwait(false);
     });

@@ -48,9 +48,9 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
     /// <summary>The last change of these offsets that has written something and was not undone; else null.</summary>
     public AuditEntry? LastChange(string topic, string group)
     {
-        var (subject, cluster) = (SubjectOf(topic, group), Actions.ClusterName);
+        var subject = SubjectOf(topic, group);
         var undone = 0;
-        foreach (var entry in audit.Entries.Where(one => one.Cluster == cluster))
+        foreach (var entry in audit.Entries.Where(Actions.IsOfCluster))
         {
             if (HasRemovedOffsets(entry)) break;
             if (entry.Subject != subject) continue;

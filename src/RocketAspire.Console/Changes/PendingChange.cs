@@ -14,13 +14,12 @@ public sealed class PendingChange
 {
     private readonly ClusterActions _actions;
     private readonly ClusterGateway _gateway;
-    private readonly OperationContext _connected;
     private readonly Func<OperationContext, Task<Proposal>> _plan;
     private readonly ConcurrentQueue<string> _notes = [];
 
     /// <param name="plan">Reads the cluster and makes all checks. It runs for each preview and again before the write.</param>
     internal PendingChange(ClusterActions actions, ClusterGateway gateway, Change change, Func<OperationContext, Task<Proposal>> plan) =>
-        (_actions, _gateway, _connected, Change, _plan) = (actions, gateway, gateway.Context, change, plan);
+        (_actions, _gateway, Change, _plan) = (actions, gateway, change, plan);
 
     public Change Change { get; }
 
@@ -81,10 +80,8 @@ public sealed class PendingChange
 
     private async Task<Proposal> PlanAsync()
     {
-        if (_gateway.Context != _connected)
-            throw new OperationException(Refusals.WrongValue, Change.Subject, Translate("the console's connection has changed; start again"));
         _notes.Clear();
-        var proposal = await _plan(_connected with { Note = _notes.Enqueue, Translate = Translate }).ConfigureAwait(false);
+        var proposal = await _plan(_gateway.Context with { Note = _notes.Enqueue, Translate = Translate }).ConfigureAwait(false);
         proposal = proposal with { Warnings = [.. proposal.Warnings.Union(_notes.Order(StringComparer.Ordinal))] };
         _notes.Clear();
         return proposal;

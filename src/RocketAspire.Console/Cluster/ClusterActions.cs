@@ -32,26 +32,14 @@ public sealed class ClusterActions(
     /// <summary>How the audit log names the cluster.</summary>
     public string ClusterName => gateway.Cluster ?? string.Join(';', gateway.NameServers);
 
-    /// <summary>
-    /// Connects this console to a cluster after a successful test. The cluster doesn't change, but all users of the console see the new
-    /// one.
-    /// </summary>
-    public Task SwitchAsync(ClusterTarget target) =>
-        ChangeAsync(new("Connection of the console changed", "", gateway.Target.ToString(), target.ToString()), async () =>
-        {
-            await gateway.TestAsync(target).ConfigureAwait(false);
-            gateway.Switch(target);
-        });
+    internal bool MixesClusters => poller.Current.MixesClusters;
 
-    /// <summary>Removes a name server without a test, because the console already uses the others.</summary>
-    public Task RemoveNameServerAsync(string address)
+    /// <summary>Whether an entry is about this cluster. Its name may have meant another one then, and it may have gained a name server.</summary>
+    internal bool IsOfCluster(AuditEntry entry)
     {
-        var target = gateway.Target with { NameServers = [.. gateway.NameServers.Where(other => other != address)] };
-        return ChangeAsync(new("Connection of the console changed", "", gateway.Target.ToString(), target.ToString()), () =>
-        {
-            gateway.Switch(target);
-            return Task.CompletedTask;
-        });
+        var hasName = entry.Cluster == ClusterName;
+        if (entry.NameServers is not { } addresses) return hasName;
+        return addresses.Intersect(gateway.NameServers).Any() && (hasName || gateway.Target.Cluster is null);
     }
 
     /// <summary>Stops expecting a broker group. This changes no cluster, so a read-only console allows it.</summary>
@@ -109,7 +97,7 @@ public sealed class ClusterActions(
 
     private void Add(Change change, string cluster, string? problem)
     {
-        audit.Add(user.Name, cluster, change, problem);
+        audit.Add(user.Name, cluster, change, problem, gateway.NameServers);
         if (problem is null) Log.Changed(logger, user.Name is { } name ? $"{name}: {change}" : change.ToString());
     }
 }
