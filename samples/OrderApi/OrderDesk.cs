@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
@@ -27,7 +28,7 @@ internal sealed class OrderDesk(OrdersDb db)
         var last = await db.Orders.Where(order => order.Customer == wanted.Customer)
             .MaxAsync(order => (long?)order.Number, cancellationToken);
         var placed = db.Orders.Add(new Order(id, wanted.Customer, (last ?? 0) + 1, wanted.Item)).Entity;
-        db.Publish(new OrderPlaced(id, placed.Customer, placed.Number, placed.Item), shardingKey: placed.Customer);
+        Publish(placed, new OrderPlaced(id, placed.Customer, placed.Number, placed.Item));
         await db.SaveChangesAsync(cancellationToken);
         return placed;
     }
@@ -38,8 +39,12 @@ internal sealed class OrderDesk(OrdersDb db)
         var order = await db.Orders.FindAsync([id], cancellationToken);
         if (order is null or { IsCancelled: true }) return order;
         order.IsCancelled = true;
-        db.Publish(new OrderCancelled(id), shardingKey: order.Customer);
+        Publish(order, new OrderCancelled(id));
         await db.SaveChangesAsync(cancellationToken);
         return order;
     }
+
+    /// <summary>The console finds a message by its key. The sharding key keeps a customer's messages in order.</summary>
+    private void Publish<T>(Order order, T change) =>
+        db.Publish(RocketMQMessage.Of("Orders", change) with { Keys = [order.Id], ShardingKey = order.Customer });
 }

@@ -19,10 +19,11 @@ internal sealed class Payments(IServiceScopeFactory scopes)
     {
         if (order.IsPaid) return true;
         var paid = new OrderPaid(order.Id, Guid.NewGuid());
+        var message = producer.CreateMessage(paid) with { Keys = [order.Id] };
         try
         {
             var result = await producer.SendInTransactionAsync(
-                producer.CreateMessage(paid), (_, token) => DecideAsync(paid, commits: true, token), cancellationToken);
+                message, (_, token) => DecideAsync(paid, commits: true, token), cancellationToken);
             if (result.State == TransactionState.Commit) return true;
         }
         catch (Exception e) when (e is RocketMQException { IsTransient: true } or TimeoutRejectedException)

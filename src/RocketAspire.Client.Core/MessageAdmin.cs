@@ -245,11 +245,8 @@ public sealed class MessageAdmin
     /// <summary>Like <see cref="FindByKeyAsync"/>, for callers that report a cut themselves.</summary>
     internal Task<Limited<MessageRecord>> SearchKeyAsync(
         string topic, string key, DateTimeOffset? from, DateTimeOffset? to, int max = MostByKey,
-        CancellationToken cancellationToken = default)
-    {
-        var (begin, end) = (from?.ToUnixTimeMilliseconds() ?? 0, to?.ToUnixTimeMilliseconds() ?? long.MaxValue);
-        return SearchAsync(new() { Topic = topic, Key = key, MaxNum = max, BeginTimestamp = begin, EndTimestamp = end }, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        SearchAsync(QueryOfKey(topic, key, from, to, max), cancellationToken);
 
     /// <summary>Like <see cref="FindByUniqueIdAsync"/>, for callers that report a cut themselves.</summary>
     internal Task<Limited<MessageRecord>> SearchIdAsync(string topic, string uniqueId, CancellationToken cancellationToken) =>
@@ -270,7 +267,14 @@ public sealed class MessageAdmin
     internal async Task<IReadOnlyList<T>> WarnIfCutAsync<T>(string topic, Task<Limited<T>> search) =>
         (await search.ConfigureAwait(false)).Read(() => Log.SearchCut(_calls.Connection.FailureLog.Logger, topic));
 
-    private static QueryMessageRequestHeader QueryOfId(string topic, string id) =>
+    internal static QueryMessageRequestHeader QueryOfKey(
+        string topic, string key, DateTimeOffset? from = null, DateTimeOffset? to = null, int max = MostByKey)
+    {
+        var (begin, end) = (from?.ToUnixTimeMilliseconds() ?? 0, to?.ToUnixTimeMilliseconds() ?? long.MaxValue);
+        return new() { Topic = topic, Key = key, MaxNum = max, BeginTimestamp = begin, EndTimestamp = end };
+    }
+
+    internal static QueryMessageRequestHeader QueryOfId(string topic, string id) =>
         new() { Topic = topic, Key = id, MaxNum = MostById, BeginTimestamp = 0, EndTimestamp = long.MaxValue, IsUniqueKey = true };
 
     private async Task<Limited<MessageRecord>> SearchAsync(QueryMessageRequestHeader query, CancellationToken cancellationToken)
@@ -280,7 +284,8 @@ public sealed class MessageAdmin
         return new Limited<MessageRecord>(found).Map(static all => all.OrderByDescending(static one => one.StoreTimestamp));
     }
 
-    private async Task<Limited<MessageRecord>> QueryAsync(
+    /// <summary>Asks the index of one broker.</summary>
+    internal async Task<Limited<MessageRecord>> QueryAsync(
         string address, QueryMessageRequestHeader query, CancellationToken cancellationToken)
     {
         // Below the broker's limit, one further message shows whether the caller's limit cuts the result.
@@ -358,7 +363,7 @@ public sealed class MessageAdmin
     }
 
     /// <summary>Returns the broker that now serves the group which stored the message.</summary>
-    private async Task<BrokerEndpoint> HolderOfAsync(MessageRecord message, CancellationToken cancellationToken)
+    internal async Task<BrokerEndpoint> HolderOfAsync(MessageRecord message, CancellationToken cancellationToken)
     {
         var holders = await _calls.HoldersAsync(message.Topic, cancellationToken).ConfigureAwait(false);
         // Internal topics have no route.

@@ -4,7 +4,8 @@ namespace RocketAspire.Operations;
 /// Counts the dead letters of a group that no program has resent, for a display that asks again and again. The console resends single
 /// letters, which only a search for their copies shows, so each call searches for the next few.
 /// </summary>
-internal sealed class DeadLetterCount(string group)
+/// <param name="beginsThoroughly">The first search in a queue doesn't end early, for a user who waits for the figure.</param>
+internal sealed class DeadLetterCount(string group, bool beginsThoroughly = false)
 {
     /// <summary>A call ends its search in a queue at this number of letters without a copy.</summary>
     private const int MostMisses = 8;
@@ -19,6 +20,9 @@ internal sealed class DeadLetterCount(string group)
 
     /// <summary>An estimate of what the last call has cost.</summary>
     public int RequestsPerMaster { get; private set; }
+
+    /// <summary>Whether the last count may be too high, because the searches haven't come to the end of a queue yet.</summary>
+    public bool IsUpperBound { get; private set; }
 
     public async Task<long> ReadAsync(OperationContext call)
     {
@@ -36,6 +40,7 @@ internal sealed class DeadLetterCount(string group)
     private async Task<long> CountAsync(OperationContext call)
     {
         var count = 0L;
+        var isUpperBound = false;
         RequestsPerMaster = 0;
         foreach (var queue in await DeadLetterOps.QueuesAsync(call, group).ConfigureAwait(false))
         {
@@ -47,13 +52,17 @@ internal sealed class DeadLetterCount(string group)
             searched.Resent.RemoveWhere(offset => offset < queue.Next);
             await SearchAsync(call, queue, searched).ConfigureAwait(false);
             count += queue.End - queue.Next - searched.Resent.Count;
+            searched.HasReachedEnd |= searched.Next >= queue.End;
+            isUpperBound |= !searched.HasReachedEnd;
         }
 
+        IsUpperBound = isUpperBound;
         return count;
     }
 
     private async Task SearchAsync(OperationContext call, DeadLetterOps.LetterQueue queue, Searched searched)
     {
+        var mostMisses = beginsThoroughly && searched.Next == 0 ? MostSearches : MostMisses;
         if (searched.Next < queue.Next || searched.Next >= queue.End) searched.Next = queue.Next;
         while (searched.Resent.Contains(searched.Next)) searched.Next++;
         if (searched.Next >= queue.End) return;
@@ -68,7 +77,7 @@ internal sealed class DeadLetterCount(string group)
             searched.Next = offset + 1;
             if (searched.Resent.Contains(offset) || await copies.HasAsync(letter).ConfigureAwait(false)) searched.Resent.Add(offset);
             else misses++;
-            if (misses == MostMisses) return;
+            if (misses == mostMisses) return;
         }
     }
 
@@ -80,5 +89,7 @@ internal sealed class DeadLetterCount(string group)
         public long Next { get; set; }
 
         public long End { get; set; }
+
+        public bool HasReachedEnd { get; set; }
     }
 }

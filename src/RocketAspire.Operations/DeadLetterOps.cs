@@ -80,13 +80,21 @@ internal static class DeadLetterOps
         return await new ResentCopies(call).HasAsync(letter).ConfigureAwait(false);
     }
 
+    /// <summary>Whether the group has dead letters of this message, and has received the last one again.</summary>
+    public static async Task<bool> WasLastResentAsync(OperationContext call, string group, string id)
+    {
+        var (letters, _) = await call.Reader.Messages.SearchIdAsync(TopicNames.Dlq(group), id, call.Token).ConfigureAwait(false);
+        return letters is [var last, ..] && await WasResentAsync(call, new(last)).ConfigureAwait(false);
+    }
+
     /// <summary>Resends the dead letters that exist now, the oldest first. After a failure, the next call continues there.</summary>
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
     /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
+    /// <param name="afterEach">Receives each letter that is not left out, and whether this call or an earlier one has sent it.</param>
     /// <returns>How many were resent, and how many were left out because brokers refuse them, or their topic or original is
     /// gone.</returns>
     public static async Task<(int Resent, int LeftOut)> ResendAsync(
-        OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null)
+        OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null, Action<StoredMessage, bool>? afterEach = null)
     {
         var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
@@ -105,11 +113,13 @@ internal static class DeadLetterOps
                     var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival, copies.Routes))
                         .ConfigureAwait(false);
                     (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
-                    if (!isSent) gaps.Add(queue);
+                    if (isSent) afterEach?.Invoke(letter, true);
+                    else gaps.Add(queue);
                 }
-                else if (await copies.MayBeUnconfirmedAsync().ConfigureAwait(false))
+                else
                 {
-                    gaps.Add(queue);
+                    afterEach?.Invoke(letter, false);
+                    if (await copies.MayBeUnconfirmedAsync().ConfigureAwait(false)) gaps.Add(queue);
                 }
 
                 // The offset stays before a letter that is left out or whose copy may get lost, so that a later call finds it again.

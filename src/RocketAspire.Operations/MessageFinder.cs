@@ -20,15 +20,10 @@ internal static class MessageFinder
         Exception? failure = null;
         var reader = call.Admin.WithGaps((_, reason) => failure ??= reason);
         // A producer's id may look like a broker's, so the search for producers' ids comes first.
-        if (!string.IsNullOrEmpty(topic)
-            && await reader.Messages.SearchIdAsync(topic, id, call.Token).ConfigureAwait(false) is ({ Count: > 0 }, _) copies)
+        if (!string.IsNullOrEmpty(topic))
         {
-            return copies;
-        }
-        if (!string.IsNullOrEmpty(topic)
-            && await WaitingAsync(call with { Admin = reader }, topic, id).ConfigureAwait(false) is ({ Count: > 0 }, _) waiting)
-        {
-            return waiting;
+            var copies = await new MessageIndex(call with { Reader = reader }, id, isId: true).FindAsync(topic).ConfigureAwait(false);
+            if (copies is ({ Count: > 0 }, _)) return copies;
         }
 
         var replicas = MessageId.TryParse(id, out var host, out var offset) ? replicasOf(host.ToString()) : [];
@@ -48,29 +43,6 @@ internal static class MessageFinder
         // The broker that didn't answer may have the message.
         if (failure is not null) ExceptionDispatchInfo.Throw(failure);
         return new([], reachedLimit: false);
-    }
-
-    /// <summary>A delayed or timed message waits in an internal topic, and is indexed under that topic's name.</summary>
-    private static async Task<Limited<MessageRecord>> WaitingAsync(OperationContext call, string topic, string id)
-    {
-        var holders = await call.Admin.Calls.HoldersAsync(topic, call.Token).ConfigureAwait(false);
-        var parts = await call.Admin.Calls.FromEachAsync(holders, async node =>
-        {
-            var found = new List<Limited<MessageRecord>>();
-            try
-            {
-                foreach (var inner in (string[])[TopicNames.Timer, TopicNames.Schedule])
-                    found.Add(await call.Admin.Messages.SearchAtAsync(node.Address, inner, id, call.Token).ConfigureAwait(false));
-            }
-            catch (RocketMQResponseException)
-            {
-                // The account may not read internal topics.
-            }
-
-            return new Limited<MessageRecord>(found);
-        }).ConfigureAwait(false);
-        return new Limited<MessageRecord>(parts).Map(all =>
-            all.Where(one => new StoredMessage(one).OriginalTopic == topic).OrderByDescending(static one => one.StoreTimestamp));
     }
 
     /// <summary>Reads a queue from an offset on. When the broker has deleted that message, reading begins with the oldest one.</summary>

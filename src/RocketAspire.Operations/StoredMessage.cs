@@ -29,6 +29,12 @@ public class StoredMessage(MessageRecord record)
         ?? (TopicNames.IsSystem(Record.Topic) ? Received.Property(MessageProperties.RealTopic) : null)
         ?? Record.Topic;
 
+    /// <summary>
+    /// The topic that gets a delayed message after its wait, or a transaction's message after its commit; null for other messages. The
+    /// record stays in its internal topic afterwards, so only <see cref="MessagePlaces"/> tells whether the message still waits.
+    /// </summary>
+    public string? WaitsFor => MessagePlaces.WaitingTopics.Contains(Record.Topic) ? Received.Property(MessageProperties.RealTopic) : null;
+
     /// <summary>The group that gave the message up; null when it is no dead letter.</summary>
     public string? DeadLetterGroup =>
         Record.Topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal) ? Record.Topic[TopicNames.DlqPrefix.Length..] : null;

@@ -34,8 +34,7 @@ internal static class WaitingQueues
                 continue;
             }
 
-            // The broker delivers one timer step after the time in this property.
-            var due = Number(message.Property(MessageProperties.TimerOutMs)) + TimerProperties.PrecisionMs ?? 0;
+            var due = TimerDueOf(message) ?? 0;
             if (due <= now.ToUnixTimeMilliseconds() || IsRecalled(message, recalled)) continue;
             // The broker rewrites messages with a distant delivery time; the newest copy is valid.
             // The retries of one message in several groups share its id, and differ in their topic.
@@ -55,8 +54,7 @@ internal static class WaitingQueues
         var halves = await master.PullAsync(range.Take(most), record =>
         {
             var message = new StoredMessage(record);
-            var first = Number(message.Received.Property(MessageProperties.TransactionPreparedQueueOffset)) ?? record.QueueOffset;
-            return (message.Id, First: first, record.QueueOffset, Kept: keep(record));
+            return (message.Id, First: FirstOffsetOf(record), record.QueueOffset, Kept: keep(record));
         }).ConfigureAwait(false);
         // Reads the ended transactions after the half messages, so that a transaction that ends in between doesn't appear as open.
         var ended = await EndedAsync(master).ConfigureAwait(false);
@@ -71,8 +69,46 @@ internal static class WaitingQueues
         return new(open, reachedLimit: range.Count > most);
     }
 
+    /// <summary>Reads once which transactions are open, and returns the test for the copies of one half message.</summary>
+    public static async Task<Predicate<IReadOnlyList<MessageRecord>>> OpenTestAsync(BrokerReader master)
+    {
+        var range = await UncheckedAsync(master, TopicNames.TransHalf).ConfigureAwait(false);
+        var ended = range.Count == 0 ? [] : await EndedAsync(master).ConfigureAwait(false);
+        return copies => copies.Any(copy => copy.QueueOffset >= range.First)
+            && !copies.Any(copy => ended.Contains(copy.QueueOffset) || ended.Contains(FirstOffsetOf(copy)));
+    }
+
+    /// <summary>In Unix milliseconds. The broker delivers one timer step after the time in the message's property.</summary>
+    public static long? TimerDueOf(RocketMQReceivedMessage message) =>
+        Number(message.Property(MessageProperties.TimerOutMs)) + TimerProperties.PrecisionMs;
+
+    /// <summary>Parses a broker's setting messageDelayLevel, such as <c>1s 5s 1m</c>; invalid parts become null.</summary>
+    public static IReadOnlyList<TimeSpan?> Levels(string? setting)
+    {
+        setting ??= "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
+        return Array.ConvertAll(setting.Split(' ', StringSplitOptions.RemoveEmptyEntries), DelayOf);
+    }
+
     public static long? Number(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
+
+    private static TimeSpan? DelayOf(string level)
+    {
+        var isNumber = long.TryParse(level.AsSpan(0, level.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount);
+        if (!isNumber || amount >= 100_000) return null;
+        return level[^1] switch
+        {
+            's' => TimeSpan.FromSeconds(amount),
+            'm' => TimeSpan.FromMinutes(amount),
+            'h' => TimeSpan.FromHours(amount),
+            'd' => TimeSpan.FromDays(amount),
+            _ => null,
+        };
+    }
+
+    /// <summary>The offset of a half message before the broker copied it for a check.</summary>
+    private static long FirstOffsetOf(MessageRecord half) =>
+        Number(MessageProperties.Get(half.Properties.Span, MessageProperties.TransactionPreparedQueueOffset)) ?? half.QueueOffset;
 
     /// <summary>A recall names its message by the id, which may follow the topic.</summary>
     private static bool IsRecalled(RocketMQReceivedMessage message, HashSet<string> recalled)

@@ -152,8 +152,8 @@ public sealed class MessageExportTests
         var range = TimeRange.Parse(hours, from, to, TimeRange.Day);
 
         Assert.Equal(choice, range.Choice);
-        var now = DateTimeOffset.UtcNow;
-        Assert.True(range.At(now).To > now.AddSeconds(-1));
+        // An end would keep the messages that arrive while a page is open out of its resends and exports.
+        Assert.Null(range.At(DateTimeOffset.UtcNow).To);
     }
 
     private static async Task<string> WriteAsync(ExportFormat format, params MessageRecord[] messages)

@@ -62,10 +62,10 @@ public sealed class MessageFormTests
     [Fact]
     public void The_table_of_delays_is_read_and_what_is_no_delay_is_left_open()
     {
-        Assert.Equal(18, WaitingMessageReader.Levels(null).Count);
+        Assert.Equal(18, WaitingQueues.Levels(null).Count);
         Assert.Equal(
             [TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5), TimeSpan.FromHours(2), TimeSpan.FromDays(1), null, null, null],
-            WaitingMessageReader.Levels("1s 5m  2h 1d 7x s 99999999999999999999s")
+            WaitingQueues.Levels("1s 5m  2h 1d 7x s 99999999999999999999s")
         );
     }
 }

@@ -2,29 +2,30 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Finding;
 
 /// <summary>Finds messages by key or producer's id in all topics. Brokers index messages by topic, so each topic needs a request.</summary>
-public static class AllTopicsSearch
+internal static class AllTopicsSearch
 {
     private const int MaxRequests = 8;
 
-    /// <param name="admin">The cluster. Brokers that don't answer are skipped.</param>
-    /// <param name="topics">All topics.</param>
+    /// <param name="call">The cluster. Its reader skips the brokers that don't answer.</param>
     /// <param name="text">The key or id.</param>
     /// <param name="progress">Receives the number of searched topics.</param>
     /// <param name="onCut">Called for each topic that may have more matches than its brokers return.</param>
     public static async IAsyncEnumerable<MessageRecord> FindAsync(
-        RocketMQAdmin admin,
-        IReadOnlyList<TopicSummary> topics,
+        OperationContext call,
         string text,
         Action<ScanProgress> progress,
         Action onCut,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
+        // The pages' list of topics may lack one that a producer has just created.
+        var topics = await call.Reader.Topics.ListAsync(cancellationToken).ConfigureAwait(false);
         // Topics of applications come first, then retries and dead letters of the same messages.
         var ordered = topics
             .Where(static topic => topic.Kind != TopicKind.System)
@@ -33,7 +34,7 @@ public static class AllTopicsSearch
         var found = Channel.CreateBounded<MessageRecord>(MaxRequests);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var searching = Task.Run(
-            () => SearchAsync(admin, ordered, text, progress, onCut, found.Writer, stop.Token), CancellationToken.None);
+            () => SearchAsync(call, ordered, text, progress, onCut, found.Writer, stop.Token), CancellationToken.None);
         var seen = new HashSet<string>(StringComparer.Ordinal);
         try
         {
@@ -49,7 +50,7 @@ public static class AllTopicsSearch
     }
 
     private static async Task SearchAsync(
-        RocketMQAdmin admin,
+        OperationContext call,
         IReadOnlyList<TopicSummary> topics,
         string text,
         Action<ScanProgress> progress,
@@ -62,11 +63,12 @@ public static class AllTopicsSearch
         progress(new(0, topics.Count));
         try
         {
+            // Waiting messages come first, because one that is delivered meanwhile is then found in its topic.
+            await SearchOneAsync(static index => index.FindWaitingAsync(), cancellationToken).ConfigureAwait(false);
             var limit = new ParallelOptions { MaxDegreeOfParallelism = MaxRequests, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(topics, limit, async (topic, stop) =>
             {
-                foreach (var record in (await InTopicAsync(admin, topic.Name, text, stop).ConfigureAwait(false)).Read(onCut))
-                    await found.WriteAsync(record, stop).ConfigureAwait(false);
+                await SearchOneAsync(index => index.FindStoredAsync(topic.Name), stop).ConfigureAwait(false);
                 progress(new(Interlocked.Increment(ref done), topics.Count));
             }).ConfigureAwait(false);
             found.Complete();
@@ -76,28 +78,23 @@ public static class AllTopicsSearch
             // The reader of the channel throws it.
             found.Complete(e);
         }
-    }
 
-    private static async Task<Limited<MessageRecord>> InTopicAsync(
-        RocketMQAdmin admin,
-        string topic,
-        string text,
-        CancellationToken cancellationToken
-    )
-    {
-        try
+        async Task SearchOneAsync(Func<MessageIndex, Task<Limited<MessageRecord>>> search, CancellationToken stop)
         {
-            var byKey = await admin.Messages.SearchKeyAsync(topic, text, null, null, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
             // Producers make ids of 32 hexadecimal digits; those of IPv6 hosts are longer.
-            if (text.Length < 32) return byKey;
-            var byId = await admin.Messages.SearchIdAsync(topic, text, cancellationToken).ConfigureAwait(false);
-            return new([byId, byKey]);
-        }
-        catch (RocketMQTopicNotFoundException)
-        {
-            // It was deleted during the search.
-            return new([], reachedLimit: false);
+            bool[] kinds = text.Length < 32 ? [false] : [true, false];
+            try
+            {
+                foreach (var isId in kinds)
+                {
+                    var matches = await search(new MessageIndex(call with { Token = stop }, text, isId)).ConfigureAwait(false);
+                    foreach (var record in matches.Read(onCut)) await found.WriteAsync(record, stop).ConfigureAwait(false);
+                }
+            }
+            catch (RocketMQTopicNotFoundException)
+            {
+                // It was deleted during the search.
+            }
         }
     }
 }

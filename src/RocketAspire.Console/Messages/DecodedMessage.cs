@@ -21,12 +21,16 @@ public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public bool IsCut => Body.Length > MaxShownBytes;
+    /// <summary>Whether <see cref="Text"/> lacks the end of the body.</summary>
+    public bool IsCut => Readable.Text is null ? Body.Length > MaxShownBytes : Readable.IsCut;
 
     /// <summary>The first <see cref="MaxShownBytes"/> bytes without the application's own compression and encoding.</summary>
     public ReadableBody Readable => field ??= ReadableBody.Read(Body, MaxShownBytes);
 
-    public string Text => field ??= JsonEscapes.Resolve(Readable.Text ?? Encoding.UTF8.GetString(Start(MaxShownBytes)));
+    public string Text => field ??= JsonEscapes.Resolve(Readable.Text ?? StoredText);
+
+    /// <summary>The first <see cref="MaxShownBytes"/> bytes as the producer sent them.</summary>
+    public string StoredText => Encoding.UTF8.GetString(Start(MaxShownBytes));
 
     /// <summary>The body as indented JSON; null when it is no JSON or too long.</summary>
     public string? Json

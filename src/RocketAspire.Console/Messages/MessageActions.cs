@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Console.Audit;
 using RocketAspire.Console.Cluster;
@@ -33,32 +32,30 @@ public enum ResendOutcome
 /// <summary>Resends and redelivers messages through <see cref="ClusterActions"/>, each only once unless the user asks for more.</summary>
 public sealed class MessageActions(ClusterActions actions, ClusterGateway gateway, ResentMessages resent)
 {
-    /// <summary>After this number of consecutive failures the console stops resending.</summary>
-    private const int MaxConsecutiveFailures = 3;
-
     /// <summary>Sends a copy of a message as a new message.</summary>
     /// <param name="record">The message to copy.</param>
     /// <param name="again">Also resends a message that was resent before.</param>
     /// <param name="cancellationToken">Has no effect after sending has begun.</param>
-    /// <param name="isOneOfMany">The caller records one change for all messages.</param>
     /// <returns>The outcome, and the broker's answer when the message was sent.</returns>
-    public async Task<(ResendOutcome Outcome, SendResult? Result)> ResendAsync(
-        MessageRecord record,
-        ResendTarget target,
-        bool again,
-        CancellationToken cancellationToken = default,
-        bool isOneOfMany = false
-    )
+    public Task<(ResendOutcome Outcome, SendResult? Result)> ResendAsync(
+        MessageRecord record, ResendTarget target, bool again, CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return ResendAsync(gateway.Context, record, target, again, isOneOfMany: false);
+    }
+
+    /// <param name="isOneOfMany">The caller records one change for all messages.</param>
+    internal async Task<(ResendOutcome Outcome, SendResult? Result)> ResendAsync(
+        OperationContext call, MessageRecord record, ResendTarget target, bool again, bool isOneOfMany)
     {
         actions.DemandPermission();
         var message = new StoredMessage(record);
         var group = target == ResendTarget.Group ? message.DeadLetterGroup : null;
         var key = ResentMessages.KeyOf(record);
-        cancellationToken.ThrowIfCancellationRequested();
         if (!resent.TryReserve(key, again)) return (ResendOutcome.WasSent, null);
         try
         {
-            if (!again && await DeadLetterOps.WasResentAsync(gateway.Context, message).ConfigureAwait(false))
+            if (!again && await DeadLetterOps.WasResentAsync(call, message).ConfigureAwait(false))
             {
                 resent.SetSent(key);
                 return (ResendOutcome.WasSent, null);
@@ -82,7 +79,7 @@ public sealed class MessageActions(ClusterActions actions, ClusterGateway gatewa
             throw;
         }
 
-        Task<SendResult> SendAsync() => MessageOps.ResendAsync(gateway.Context, message, group).ApplyAsync();
+        Task<SendResult> SendAsync() => MessageOps.ResendAsync(call, message, group).ApplyAsync();
     }
 
     /// <summary>Marks a dead letter that another program has resent, or this console before its last start.</summary>
@@ -92,64 +89,6 @@ public sealed class MessageActions(ClusterActions actions, ClusterGateway gatewa
         if (resent.Find(key) is not null) return;
         var wasResent = await DeadLetterOps.WasResentAsync(gateway.Context, new(record)).ConfigureAwait(false);
         if (wasResent && resent.TryReserve(key, again: false)) resent.SetSent(key);
-    }
-
-    /// <summary>Resends messages one after the other; throws the last failure after several consecutive ones.</summary>
-    /// <param name="source">The name of the messages in the audit log.</param>
-    /// <param name="again">Also resends messages that were resent before.</param>
-    /// <param name="work">Receives the progress.</param>
-    public async Task ResendAsync(
-        string source,
-        IAsyncEnumerable<MessageRecord> messages,
-        ResendTarget target,
-        bool again,
-        BackgroundWork work
-    )
-    {
-        try
-        {
-            await ResendEachAsync(messages, target, again, work).ConfigureAwait(false);
-        }
-        finally
-        {
-            if (work.Succeeded > 0)
-            {
-                var sent = work.Succeeded.ToString(CultureInfo.InvariantCulture);
-                actions.Record(new Change("Messages sent again", source, null, sent), work.Problem);
-            }
-        }
-    }
-
-    private async Task ResendEachAsync(IAsyncEnumerable<MessageRecord> messages, ResendTarget target, bool again, BackgroundWork work)
-    {
-        var failures = 0;
-        await foreach (var record in messages.WithCancellation(work.Token).ConfigureAwait(false))
-        {
-            try
-            {
-                var (outcome, _) = await ResendAsync(record, target, again, work.Token, isOneOfMany: true).ConfigureAwait(false);
-                if (outcome == ResendOutcome.Sent)
-                {
-                    work.AddSucceeded();
-                }
-                else if (outcome == ResendOutcome.WasSent)
-                {
-                    work.AddSkipped();
-                }
-                else
-                {
-                    work.Note(
-                        $"{MessageId.Create(record.StoreHost, record.PhysicalOffset)}: the broker didn't answer in time and may have stored the message; search for the message before you send it again"
-                    );
-                }
-                failures = 0;
-            }
-            catch (Exception e) when ((ClusterReader.IsClusterFault(e) || e is ArgumentException) && e is not ReadOnlyException)
-            {
-                work.Note($"{MessageId.Create(record.StoreHost, record.PhysicalOffset)}: {e.Message}");
-                if (++failures >= MaxConsecutiveFailures) throw;
-            }
-        }
     }
 
     /// <returns>The client's answer as JSON.</returns>

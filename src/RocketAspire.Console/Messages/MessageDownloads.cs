@@ -9,6 +9,9 @@ public static class MessageDownloads
     public static IServiceCollection AddMessages(this IServiceCollection services) => services
         .AddSingleton<ResentMessages>()
         .AddSingleton<PendingExports>()
+        .AddSingleton<JobList>()
+        .AddHostedService(static provider => provider.GetRequiredService<JobList>())
+        .AddScoped<DeadLetterResend>()
         .AddScoped<MessageLookup>()
         .AddScoped<WaitingMessageReader>()
         .AddScoped<MessageActions>();

@@ -1,4 +1,4 @@
-using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
@@ -19,11 +19,51 @@ public sealed class MessageLookup(ClusterGateway gateway, ClusterPoller poller)
     public async Task<MessageRecord?> GetAsync(string offsetId, CancellationToken cancellationToken = default) =>
         await FindAsync(null, offsetId, cancellationToken).ConfigureAwait(false) is ([var record], _) ? record : null;
 
+    /// <summary>Returns the messages with a key that a topic has from a range of time, and those that wait for the topic.</summary>
+    internal Task<Limited<MessageRecord>> FindKeyAsync(RocketMQAdmin reader, string topic, string key, TimeRange range)
+    {
+        var call = gateway.Context with { Reader = reader };
+        var index = new MessageIndex(call, key, isId: false) { Stored = range.At(DateTimeOffset.UtcNow) };
+        return index.FindAsync(topic);
+    }
+
+    /// <summary>Reads all messages of a scan, and reports the progress and the stopped broker groups to the work.</summary>
+    public async IAsyncEnumerable<MessageRecord> ReadAllAsync(TopicScan scan, BackgroundWork work)
+    {
+        var call = gateway.Context;
+        await NoteGapsAsync(call, scan.Topic, work).ConfigureAwait(false);
+        var reported = scan with { Progress = progress => work.Advance(progress.Done, progress.Total) };
+        await foreach (var record in call.Admin.Messages.ScanAsync(reported, work.Token).ConfigureAwait(false)) yield return record;
+    }
+
+    /// <summary>Reads messages by the brokers' ids, and reports the progress and the missing ones to the work.</summary>
+    public async IAsyncEnumerable<MessageRecord> ReadSelectedAsync(IReadOnlyCollection<string> offsetIds, BackgroundWork work)
+    {
+        foreach (var id in offsetIds)
+        {
+            if (await GetAsync(id, work.Token).ConfigureAwait(false) is { } record) yield return record;
+            else work.Note($"{id}: no running broker has this message");
+            work.Advance(work.Done + 1, offsetIds.Count);
+        }
+    }
+
+    /// <summary>A stopped broker group is in no route, so reading a topic doesn't fail for it.</summary>
+    internal static async Task NoteGapsAsync(OperationContext call, string topic, BackgroundWork work)
+    {
+        var holders = await call.Admin.Calls.HoldersAsync(topic, work.Token).ConfigureAwait(false);
+        var stopped = holders.Gaps.Where(static gap => gap.IsWholeGroup).Select(static gap => gap.Group).ToList();
+        if (stopped.Count > 0) work.Note($"the messages of {string.Join(", ", stopped)} are left out, because no broker there answers");
+    }
+
     /// <summary>The address of the page for a message's trace.</summary>
     public static string TraceAddress(DecodedMessage message) =>
         $"messages/trace?id={Uri.EscapeDataString(message.Id)}&of={Uri.EscapeDataString(message.OriginalTopic)}";
 
     /// <summary>The address of the page for a message.</summary>
-    public static string Address(MessageRow row) =>
-        string.Create(CultureInfo.InvariantCulture, $"messages?topic={Uri.EscapeDataString(row.Topic)}&id={row.OffsetId}");
+    /// <remarks>That of a waiting message names the topic that it waits for, so that the page's form searches there.</remarks>
+    public static string Address(MessageRow row)
+    {
+        var topic = MessagePlaces.WaitingTopics.Contains(row.Topic) ? row.RealTopic : row.Topic;
+        return $"messages?topic={Uri.EscapeDataString(topic)}&id={row.OffsetId}";
+    }
 }

@@ -1,3 +1,4 @@
+using RocketAspire.Client.Messages;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
@@ -18,6 +19,7 @@ public sealed record MessageRow
         Id = message.Id;
         Origin = message.OriginalTopic;
         RealTopic = message.Received.Property(MessageProperties.RealTopic) ?? Origin;
+        Place = PlaceOf(message);
         StoreHost = record.StoreHost.ToString();
         QueueId = record.QueueId;
         QueueOffset = record.QueueOffset;
@@ -45,6 +47,11 @@ public sealed record MessageRow
 
     /// <summary>The topic that receives a delayed message after its wait; for a retry, the group's retry topic.</summary>
     public string RealTopic { get; }
+
+    /// <summary>What tells the row from the message in its own topic, in English, and the group that it concerns; else null.</summary>
+    public (string Text, string? Group)? Place { get; }
+
+    public bool IsDeadLetter => Topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     /// <summary>The address of the broker that stored the message.</summary>
     public string StoreHost { get; }
@@ -78,6 +85,22 @@ public sealed record MessageRow
 
     /// <summary>The key of the message in <see cref="ResentMessages"/>.</summary>
     public string ResendKey { get; }
+
+    private static (string, string?)? PlaceOf(StoredMessage message)
+    {
+        if (message.DeadLetterGroup is { } owner) return ("Dead letter of", owner);
+        var topic = message.WaitsFor ?? message.Record.Topic;
+        var group = topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal) ? topic[TopicNames.RetryPrefix.Length..] : null;
+        var isResent = message.Received.Property(SystemProperties.ResentLetter) is not null && message.Record.ReconsumeTimes == 0;
+        return message.Record.Topic switch
+        {
+            TopicNames.TransHalf => ("In a transaction", null),
+            TopicNames.TransCheckMaxTime => ("Given up", null),
+            TopicNames.Schedule or TopicNames.Timer => group is null ? ("Delayed message", null) : ("Delayed retry for", group),
+            _ when group is not null => (isResent ? "Resent to" : "Retry for", group),
+            _ => isResent ? ("Resent dead letter", null) : null,
+        };
+    }
 
     private static string ReadStart(ReadOnlyMemory<byte> body)
     {

@@ -11,7 +11,8 @@ namespace RocketAspire.Console.Messages;
 /// <summary>The beginning of a body without compression and Base64, as text if it is one.</summary>
 /// <param name="Layers">What the bytes were wrapped in, from outside to inside, and the encoding of the text: gzip, GB18030.</param>
 /// <param name="Text">Null when the bytes are no text.</param>
-public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<byte> Bytes, string? Text)
+/// <param name="IsCut">Whether the body, or one of its layers, goes on after these bytes.</param>
+public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<byte> Bytes, string? Text, bool IsCut)
 {
     private const int MaxLayers = 3;
     private const int MinBase64 = 16;
@@ -31,24 +32,30 @@ public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<b
         ("zlib", [0x78, 0xda], static packed => new ZLibStream(packed, CompressionMode.Decompress)),
     ];
 
+    /// <summary>Whether the stored bytes are a text of their own, which the sender may have meant as it is.</summary>
+    public bool IsBase64 => Layers is ["Base64", ..];
+
     /// <param name="max">The maximum length of the result in bytes.</param>
     public static ReadableBody Read(ReadOnlyMemory<byte> body, int max)
     {
         var layers = new List<string>();
+        var isCut = false;
         while (layers.Count < MaxLayers && (Unpack(body, max) ?? FromBase64(body, max)) is { } inner)
         {
             layers.Add(inner.Name);
             body = inner.Bytes;
+            isCut |= inner.IsCut;
         }
 
+        isCut |= body.Length > max;
         if (body.Length > max) body = body[..max];
-        if (Decode(body.Span) is not { } text) return new(layers, body, null);
+        if (Decode(body.Span) is not { } text) return new(layers, body, null, isCut);
         // UTF-8 is the usual encoding and needs no label.
         if (text.Encoding != "UTF-8") layers.Add(text.Encoding);
-        return new(layers, body, text.Text);
+        return new(layers, body, text.Text, isCut);
     }
 
-    private static (string Name, ReadOnlyMemory<byte> Bytes)? Unpack(ReadOnlyMemory<byte> body, int max)
+    private static (string Name, ReadOnlyMemory<byte> Bytes, bool IsCut)? Unpack(ReadOnlyMemory<byte> body, int max)
     {
         foreach (var (name, start, open) in Packings)
         {
@@ -58,7 +65,8 @@ public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<b
                 using var stream = open(StreamOf(body));
                 var bytes = new byte[max];
                 var length = stream.ReadAtLeast(bytes, max, throwOnEndOfStream: false);
-                return length > 0 ? (name, bytes.AsMemory(0, length)) : null;
+                var hasMore = length == max && stream.ReadByte() >= 0;
+                return length > 0 ? (name, bytes.AsMemory(0, length), hasMore) : null;
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
@@ -76,7 +84,7 @@ public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<b
             : new MemoryStream(body.ToArray(), writable: false);
 
     /// <summary>Words and numbers may be valid Base64 too, so the result must be readable.</summary>
-    private static (string Name, ReadOnlyMemory<byte> Bytes)? FromBase64(ReadOnlyMemory<byte> body, int max)
+    private static (string Name, ReadOnlyMemory<byte> Bytes, bool IsCut)? FromBase64(ReadOnlyMemory<byte> body, int max)
     {
         if (body.Length < MinBase64) return null;
         // Four characters make three bytes.
@@ -86,7 +94,8 @@ public sealed record ReadableBody(IReadOnlyList<string> Layers, ReadOnlyMemory<b
         if (status is not (OperationStatus.Done or OperationStatus.NeedMoreData)) return null;
         var inner = bytes.AsMemory(0, written);
         var isReadable = Decode(inner.Span) is { Encoding: "UTF-8" or "UTF-16" };
-        return isReadable || Packings.Any(packing => inner.Span.StartsWith(packing.Start)) ? ("Base64", inner) : null;
+        var isPacked = Packings.Any(packing => inner.Span.StartsWith(packing.Start));
+        return isReadable || isPacked ? ("Base64", inner, length < body.Length) : null;
     }
 
     /// <summary>The end of the bytes may be in the middle of a character, because long bodies are cut.</summary>

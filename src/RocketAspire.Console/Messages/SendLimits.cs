@@ -16,7 +16,7 @@ public sealed record SendLimits(int MaxBodyBytes, IReadOnlyList<TimeSpan?> Delay
 {
     public const int DefaultMaxBodyBytes = 4 * 1024 * 1024;
 
-    public static SendLimits Default { get; } = new(DefaultMaxBodyBytes, WaitingMessageReader.Levels(null), []);
+    public static SendLimits Default { get; } = new(DefaultMaxBodyBytes, WaitingQueues.Levels(null), []);
 
     public static async Task<SendLimits> ReadAsync(ClusterGateway gateway, string topic, CancellationToken cancellationToken = default)
     {
@@ -41,7 +41,7 @@ public sealed record SendLimits(int MaxBodyBytes, IReadOnlyList<TimeSpan?> Delay
             .Select(static broker => broker.GetValueOrDefault("messageDelayLevel"))
             .Distinct(StringComparer.Ordinal)
             .ToList();
-        return new(most, tables.Count == 1 ? WaitingMessageReader.Levels(tables[0]) : [], MessageOps.WritableQueues(topic, route));
+        return new(most, tables.Count == 1 ? WaitingQueues.Levels(tables[0]) : [], MessageOps.WritableQueues(topic, route));
     }
 
     /// <summary>Reads properties from lines of <c>name=value</c>.</summary>

@@ -18,20 +18,23 @@ public sealed record TimeRange(string Choice, DateTimeOffset? Begin, DateTimeOff
     {
         if (Time(from) is { } begin) return new("custom", begin, Time(to));
         if (Time(to) is { } end) return new("custom", null, end);
-        return hours is "1" or "24" or "72" or "all" ? new(hours, null, null) : otherwise;
+        return hours is "1" or "24" or "72" or "all" or "custom" ? new(hours, null, null) : otherwise;
     }
 
-    /// <summary>Returns the bounds of the range. It ends one minute after <paramref name="now"/>, because brokers' clocks differ.</summary>
-    public (DateTimeOffset? From, DateTimeOffset To) At(DateTimeOffset now) => Choice switch
+    public bool IsReversed => Begin > End;
+
+    /// <summary>Returns the bounds of the range. Only a custom one has an end, so that the others include what arrives later.</summary>
+    public (DateTimeOffset? From, DateTimeOffset? To) At(DateTimeOffset now) => Choice switch
     {
-        "custom" => (Begin, End ?? now.AddMinutes(1)),
-        "all" => (null, now.AddMinutes(1)),
-        _ => (now.AddHours(-int.Parse(Choice, CultureInfo.InvariantCulture)), now.AddMinutes(1)),
+        "custom" => (Begin, End),
+        "all" => (null, null),
+        _ => (now.AddHours(-int.Parse(Choice, CultureInfo.InvariantCulture)), null),
     };
 
     public string ToQuery() =>
         Choice == "custom"
-            ? $"from={Begin?.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)}&to={End?.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)}"
+            ? string.Create(
+                CultureInfo.InvariantCulture, $"hours=custom&from={Begin?.ToUnixTimeMilliseconds()}&to={End?.ToUnixTimeMilliseconds()}")
             : $"hours={Choice}";
 
     private static DateTimeOffset? Time(string? text) =>

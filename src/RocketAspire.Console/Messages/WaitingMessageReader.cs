@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
@@ -19,6 +18,15 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
     /// <summary>The reader examines only the newest messages of the timer topic, most of which are already delivered.</summary>
     private const int MaxTimerMessages = 50_000;
 
+    /// <summary>The broker groups whose messages of this kind a list lacks. Only a master knows which waits have ended.</summary>
+    public IEnumerable<string> Skipped(WaitingKind kind)
+    {
+        var needsMaster = kind is WaitingKind.Delayed or WaitingKind.Half;
+        return poller.Current.Groups
+            .Where(group => needsMaster ? group.Master is null : !group.Nodes.Any(static node => node.Answers))
+            .Select(static group => group.Name);
+    }
+
     internal async Task<WaitingMessages> ReadAsync(WaitingKind kind, CancellationToken cancellationToken)
     {
         if (kind == WaitingKind.Timed) return await ReadTimedAsync(cancellationToken).ConfigureAwait(false);
@@ -31,27 +39,6 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
         return new(sorted, hasTotal ? lists.Sum(static list => list.Total) : null);
     }
 
-    /// <summary>Parses a broker's setting messageDelayLevel, such as <c>1s 5s 1m</c>; invalid parts become null.</summary>
-    public static IReadOnlyList<TimeSpan?> Levels(string? setting)
-    {
-        setting ??= "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
-        return Array.ConvertAll(setting.Split(' ', StringSplitOptions.RemoveEmptyEntries), DelayOf);
-    }
-
-    private static TimeSpan? DelayOf(string level)
-    {
-        var isNumber = long.TryParse(level.AsSpan(0, level.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount);
-        if (!isNumber || amount >= 100_000) return null;
-        return level[^1] switch
-        {
-            's' => TimeSpan.FromSeconds(amount),
-            'm' => TimeSpan.FromMinutes(amount),
-            'h' => TimeSpan.FromHours(amount),
-            'd' => TimeSpan.FromDays(amount),
-            _ => null,
-        };
-    }
-
     private BrokerReader ReaderOf(BrokerState master, CancellationToken cancellationToken) =>
         new(gateway.Context with { Token = cancellationToken }, master.Address);
 
@@ -61,7 +48,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
     {
         var reader = ReaderOf(master, cancellationToken);
         var setup = await reader.Setup.ConfigureAwait(false);
-        var delays = Levels(setup.Settings.GetValueOrDefault("messageDelayLevel"));
+        var delays = WaitingQueues.Levels(setup.Settings.GetValueOrDefault("messageDelayLevel"));
         var ranges = await reader.DelayedAsync(delays.Count).ConfigureAwait(false);
         var found = new List<WaitingMessage>();
         foreach (var range in ranges)
@@ -78,7 +65,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
 
     private async Task<WaitingMessages> ReadTimedAsync(CancellationToken cancellationToken)
     {
-        var call = gateway.Context with { Token = cancellationToken };
+        var call = gateway.Context with { Admin = gateway.Context.Reader, Token = cancellationToken };
         var (found, isCut) = await WaitingQueues.TimedAsync(call, time.GetUtcNow(), MaxTimerMessages, (record, due) =>
         {
             var (name, address) = HolderOf(record);
@@ -108,7 +95,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
             NewestFirst = true,
             Progress = progress => total = progress.Total,
         };
-        await foreach (var record in gateway.Admin.Messages.ScanAsync(scan, cancellationToken).ConfigureAwait(false))
+        await foreach (var record in gateway.Context.Reader.Messages.ScanAsync(scan, cancellationToken).ConfigureAwait(false))
         {
             var (name, address) = HolderOf(record);
             found.Add(new WaitingMessage(new(record), name, address, Checks: ChecksOf(record)));

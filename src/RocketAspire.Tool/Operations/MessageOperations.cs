@@ -73,6 +73,7 @@ internal static class MessageOperations
             if (table.Rows.Count < max)
             {
                 table.Add(hasReasons ? message.DeadLetterRow() : message.Row());
+                if (message.WaitsFor == topic) call.Note($"message {message.Id} still waits for its time or its transaction");
                 continue;
             }
 
@@ -103,7 +104,8 @@ internal static class MessageOperations
 
         if (call.Get(Key) is not { } key)
             return call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
-        var found = await call.Reader.Messages.SearchKeyAsync(topic, key, from, to, Math.Max(max + 1, MessageAdmin.MostByKey), call.Token);
+        var index = new MessageIndex(call, key, isId: false) { Stored = (from, to), Most = Math.Max(max + 1, MessageAdmin.MostByKey) };
+        var found = await index.FindAsync(topic);
         return found.Read(() => call.Note($"{IndexCut}, so messages may be missing; rocketmq message export --key finds all"))
             .ToAsyncEnumerable();
     }
@@ -130,10 +132,12 @@ internal static class MessageOperations
             .With("properties", received.Properties);
         if (message.DeadLetterGroup is not null)
             facts = facts.With("originalTopic", message.OriginalTopic).With("reason", received.DeadLetterReason);
-        if (message.IsWaiting)
+        if (message.WaitsFor is not null)
         {
-            return facts.With("waitsFor", message.OriginalTopic)
-                .With("groups", new AnswerTable("none has it before its time", "group", "state"));
+            var place = await MessagePlaces.ReadAsync(call, message);
+            if (place.IsWaiting) facts = facts.With("waitsFor", message.OriginalTopic);
+            if (place.DueAt is { } due) facts = facts.With("dueAt", due);
+            return facts.With("groups", new AnswerTable(PlaceText(place), "group", "state"));
         }
 
         var groups = new AnswerTable("no group has consumed its topic", "group", "state");
@@ -141,6 +145,16 @@ internal static class MessageOperations
             groups.Add(group, StateText(state));
         return facts.With("groups", groups);
     }
+
+    private static string PlaceText(MessagePlace place) => place switch
+    {
+        { Kind: PlaceKind.Delayed } => "none has it before its time",
+        { Kind: PlaceKind.GivenUp } => "none has it: the broker has given up asking about its transaction",
+        { Kind: PlaceKind.Recalled } => "none gets it: its producer has recalled it",
+        { Kind: PlaceKind.RolledBack } => "none gets it: its transaction was rolled back",
+        { Copy: { } copy } => $"its wait is over; they get its copy {MessageId.Create(copy.StoreHost, copy.PhysicalOffset)}",
+        _ => "none has it before its transaction commits",
+    };
 
     public static string StateText(TrackState state) => state switch
     {

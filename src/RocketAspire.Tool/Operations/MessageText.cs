@@ -21,9 +21,6 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
 
     public bool IsText => Utf8.IsValid(Body.Span);
 
-    /// <summary>Whether it is a delayed or timed message in the topic where it waits.</summary>
-    public bool IsWaiting => Record.Topic is TopicNames.Timer or TopicNames.Schedule;
-
     public object?[] Row() => [Received.StoredAt, Record.QueueId, Record.QueueOffset, Received.Tag, Received.Keys, Id, Text];
 
     public object?[] DeadLetterRow() => [.. Row()[..^1], Received.DeadLetterReason, Text];

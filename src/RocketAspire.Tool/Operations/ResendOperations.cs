@@ -40,7 +40,7 @@ internal static class ResendOperations
         if (call.Has(Pace.Rate)) throw ToolException.WrongArgument("--rate needs --all");
         var toTopic = call.Get(ToTopic);
         if (toTopic && call.Has(OnlyGroup)) throw ToolException.WrongArgument("for one message, give either --group or --to-topic");
-        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
+        var message = await FindDecidedAsync(call);
         var (owner, topic) = (message.DeadLetterGroup, message.OriginalTopic);
         var only = toTopic ? null : call.Get(OnlyGroup) ?? owner;
         var others = toTopic && owner is not null ? await DeadLetterOps.OtherGroupsAsync(call, owner, [topic]) : null;
@@ -51,6 +51,14 @@ internal static class ResendOperations
                 .With("groups", new AnswerTable("no group has consumed the topic", "group", "stateOfTheMessage")
                     .With(groups, static one => [one.Group, one.State is { } state ? MessageOperations.StateText(state) : "unknown"])),
             sent => Naming(others, SendOperation.Sent($"sent a copy to {(only is null ? $"topic {topic}" : $"group {only}")}", sent)));
+    }
+
+    /// <summary>A copy of a transaction's message would reach consumers even if the producer rolls back.</summary>
+    private static async Task<MessageText> FindDecidedAsync(OperationCall call)
+    {
+        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
+        if (message.Record.Topic != Protocol.Messages.TopicNames.TransHalf) return message;
+        throw ToolException.WrongArgument($"message {message.Id} belongs to a transaction; only its commit may deliver it");
     }
 
     /// <param name="others">The further groups that receive dead letters through their topics; null: the letters don't go there.</param>
@@ -96,7 +104,7 @@ internal static class ResendOperations
 
     private static async Task<Proposal> DeliverAsync(OperationCall call)
     {
-        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
+        var message = await FindDecidedAsync(call);
         var (group, client) = (call.Need(Group), call.Get(Client));
         return (await MessageOps.DeliverAsync(call, message.Record, group, client)).Present(
             _ => new AnswerFacts($"would make {client ?? "a client"} of group {group} consume message {message.Id} now, "

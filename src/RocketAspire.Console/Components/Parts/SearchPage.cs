@@ -1,5 +1,5 @@
-using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.JSInterop;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
@@ -19,9 +19,21 @@ public abstract class SearchPage : LivePage
     /// </summary>
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a dead letter counts as not resent before the page asks again.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<string, DateTimeOffset> _checkedAt = new(StringComparer.Ordinal);
+    private MessageSearch? _newest;
+    private string? _question;
+    private string? _address;
+
     [Inject] protected NavigationManager Navigation { get; set; } = null!;
 
     [Inject] protected MessageLookup Lookup { get; set; } = null!;
+
+    [Inject] protected MessageActions Messages { get; set; } = null!;
+
+    [Inject] private ResentMessages Resent { get; set; } = null!;
 
     [Inject] private PendingExports PendingExports { get; set; } = null!;
 
@@ -34,13 +46,53 @@ public abstract class SearchPage : LivePage
     private protected Limited<MessageRow> ShownPage =>
         Search?.Page(Choices.PageOf(Search.Count, PageSize), PageSize) ?? new([], reachedLimit: false);
 
-    protected override void OnDisposed()
+    /// <summary>The parameters of the address that select the messages.</summary>
+    protected abstract string Question { get; }
+
+    /// <summary>The address without the number of the list's page.</summary>
+    private string Address => Navigation.GetUriWithQueryParameter("page", (string?)null);
+
+    /// <summary>Searches for a new <see cref="Question"/>, and when the user sends the same one again.</summary>
+    protected abstract Task AskAsync();
+
+    protected override void OnInitialized()
     {
-        Search?.Dispose();
-        Export?.Dispose();
+        _address = Address;
+        Navigation.LocationChanged += OnLocationChanged;
     }
 
-    /// <summary>Ends the running search and starts a new one.</summary>
+    protected override Task OnParametersSetAsync()
+    {
+        if (Question == _question) return Task.CompletedTask;
+        _question = Question;
+        return AskAsync();
+    }
+
+    /// <summary>An export goes on without its page: the browser shows its progress, and cancels it.</summary>
+    protected override void OnDisposed()
+    {
+        Navigation.LocationChanged -= OnLocationChanged;
+        _newest?.Dispose();
+    }
+
+    /// <summary>Marks the shown dead letters that any program has resent. Each takes several requests, so it is checked seldom.</summary>
+    protected override async Task RefreshAsync()
+    {
+        var (rows, _) = ShownPage;
+        var now = DateTimeOffset.UtcNow;
+        var due = rows.Where(row => row.IsDeadLetter && Resent.Find(row.ResendKey) is null)
+            .Where(row => now - _checkedAt.GetValueOrDefault(row.OffsetId) > CheckInterval)
+            .ToList();
+        if (due.Count == 0) return;
+        foreach (var row in due) _checkedAt[row.OffsetId] = now;
+        await QueryAsync(async () =>
+        {
+            foreach (var row in due)
+                if (await Lookup.GetAsync(row.OffsetId) is { } record) await Messages.MarkIfResentAsync(record);
+        });
+    }
+
+    /// <summary>Ends the running search and starts a new one. The former rows stay until it has had a moment to find its own.</summary>
     protected Task StartSearchAsync(TopicScan scan) =>
         StartSearchAsync((admin, report, _, stop) => admin.Messages.ScanAsync(scan with { NewestFirst = true, Progress = report }, stop));
 
@@ -49,20 +101,21 @@ public abstract class SearchPage : LivePage
         Func<RocketMQAdmin, Action<ScanProgress>, Action, CancellationToken, IAsyncEnumerable<MessageRecord>> find
     )
     {
-        EndSearch();
         var search = new MessageSearch();
-        Search = search;
+        _newest?.Dispose();
+        _newest = search;
         var admin = Gateway.Admin.WithGaps((node, _) => search.Work.Note(DescribeSkipped([node.BrokerName])));
         var running = Task.Run(() => search.RunAsync((report, stop) => find(admin, report, search.NoteCut, stop), DescribeFault));
         // Shows the results of a quick search immediately. During a longer one, WorkBar keeps the page up to date.
         await Task.WhenAny(running, Task.Delay(FirstWait));
         if (!RendererInfo.IsInteractive) search.Work.Cancel();
+        if (_newest == search) Search = search;
     }
 
     protected void EndSearch()
     {
-        Search?.Dispose();
-        Search = null;
+        _newest?.Dispose();
+        (_newest, Search) = (null, null);
     }
 
     /// <summary>Makes the browser download messages as a file.</summary>
@@ -79,27 +132,17 @@ public abstract class SearchPage : LivePage
         await Js.InvokeVoidAsync("rocketaspire.download", work.Token, address);
     }
 
-    /// <summary>Reads all messages of a scan and reports the progress to the work.</summary>
-    protected IAsyncEnumerable<MessageRecord> ReadAllAsync(TopicScan scan, BackgroundWork work) =>
-        Gateway.Admin.Messages.ScanAsync(scan with { Progress = progress => work.Advance(progress.Done, progress.Total) }, work.Token);
-
-    /// <summary>Reads messages one by one and reports the progress to the work.</summary>
-    protected async IAsyncEnumerable<MessageRecord> ReadSelectedAsync(
-        IReadOnlyCollection<string> offsetIds,
-        BackgroundWork work,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default
-    )
-    {
-        var done = 0;
-        foreach (var id in offsetIds)
-        {
-            work.Advance(done++, offsetIds.Count);
-            if (await Lookup.GetAsync(id, work.Token) is { } record) yield return record;
-            else work.Note($"{id}: {L["no longer exists"]}");
-        }
-
-        work.Advance(done, offsetIds.Count);
-    }
-
     protected string? DescribeFault(Exception e) => ClusterReader.IsClusterFault(e) || e is ArgumentException ? Describe(e) : null;
+
+    private void OnLocationChanged(object? sender, LocationChangedEventArgs e)
+    {
+        var isSameAgain = Address == _address;
+        _address = Address;
+        if (!isSameAgain) return;
+        _ = InvokeAsync(async () =>
+        {
+            await AskAsync();
+            StateHasChanged();
+        });
+    }
 }
