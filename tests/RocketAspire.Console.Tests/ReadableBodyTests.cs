@@ -53,6 +53,20 @@ public sealed class ReadableBodyTests
         Assert.Equal(new string('火', Max / 3), ReadableBody.Read(Gzip(body), Max).Text);
     }
 
+    [Theory]
+    [InlineData(600, false)]
+    [InlineData(Max + 1, true)]
+    [InlineData(300 * Max, true)]
+    public void A_cut_is_known_through_all_layers(int length, bool isCut)
+    {
+        var text = Encoding.ASCII.GetBytes(new string('-', length));
+        byte[][] bodies = [text, Gzip(text), Base64(text), Base64(Gzip(text)), Gzip(Base64(text))];
+
+        Assert.All(bodies, body => Assert.Equal(isCut, ReadableBody.Read(body, Max).IsCut));
+
+        static byte[] Base64(byte[] bytes) => Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes));
+    }
+
     private static (string? Text, string Layers) Read(byte[] body)
     {
         var read = ReadableBody.Read(body, Max);

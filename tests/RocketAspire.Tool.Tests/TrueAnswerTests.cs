@@ -88,11 +88,13 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     public async Task A_message_that_waits_for_its_time_is_found(string option, string value)
     {
         await Server.CreateTopicAsync("Later", cancellationToken: Ct);
-        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Later", "x", option, value, "-o", "json")).Json.GetProperty("id")
-            .GetString()!;
+        var id = (await ToolRun.DoneAsync(Server, "message", "send", "Later", "x", option, value, "--key", value, "-o", "json"))
+            .Json.GetProperty("id").GetString()!;
         await Eventually.TrueAsync("the waiting message", async () =>
             await ToolRun.OfAsync(Server, "message", "show", id, "--topic", "Later", "-o", "json")
             is { ExitCode: 0 } shown && shown.Json.GetProperty("waitsFor").GetString() == "Later");
+        var found = await ToolRun.DoneAsync(Server, "message", "find", "Later", "--key", value, "-o", "json");
+        Assert.Equal(id, Assert.Single(found.Json.EnumerateArray()).GetProperty("id").GetString());
     }
 
     [Theory]
