@@ -10,7 +10,7 @@ namespace RocketAspire.Operations;
 /// </summary>
 internal sealed class MessagePlaces(OperationContext call, string address)
 {
-    /// <summary>The internal topics in which messages wait. Brokers index a waiting message under these names, not its own topic's.</summary>
+    /// <summary>The internal topics in which messages wait. Brokers index a waiting message only under these names.</summary>
     public static readonly IReadOnlyList<string> WaitingTopics =
         [TopicNames.Schedule, TopicNames.Timer, TopicNames.TransHalf, TopicNames.TransCheckMaxTime];
 

@@ -55,7 +55,7 @@ public sealed class ResendJobTests
         {
             await using var browser = await BrowserSession.StartAsync(console);
             var page = browser.Page;
-            await browser.OpenAsync(Letters + "&hours=1");
+            await browser.OpenAsync(Letters);
             await ResendAllAsync(page);
             await page.Locator(".job").WaitForAsync();
             await page.GetByRole(AriaRole.Link, new() { Name = "Consumers" }).First.ClickAsync();

@@ -79,4 +79,33 @@ public sealed class WaitingTests
         );
         Assert.Empty(browser.Errors);
     }
+
+    [Fact]
+    public async Task A_phone_shows_due_times_and_problems_without_scrolling_sideways()
+    {
+        BrowserSession.SkipWithoutChromium();
+        await using var data = await MessagesData.StartAsync();
+        // The brokers take turns, so each gets some.
+        for (var i = 0; i < 8; i++)
+            await data.Producer.SendAsync(new RocketMQMessage(MessagesData.Topic, "later"u8.ToArray()) { DelayLevel = 18 }, Ct);
+        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
+        await using var browser = await BrowserSession.StartAsync(console);
+        var phone = await browser.NewPageAsync(390);
+        await BrowserSession.OpenAsync(phone, "/messages/waiting");
+        await Assertions.Expect(phone.Locator("#waiting tbody tr")).ToHaveCountAsync(8);
+
+        await data.Cluster.StopBrokerAsync("broker-b");
+
+        await Assertions.Expect(phone.Locator("#waiting")).ToContainTextAsync("Not included, because they don't answer: broker-b");
+        await AssertFitsAsync(phone, "#waiting .table", "waiting-without-master");
+        await BrowserSession.OpenAsync(phone, "/alerts");
+        await AssertFitsAsync(phone, "#problems", "problems");
+    }
+
+    private static async Task AssertFitsAsync(IPage phone, string table, string name)
+    {
+        await phone.Locator($"{table} tbody tr").First.WaitForAsync();
+        await BrowserSession.ScreenshotAsync(phone, $"{name}-390-light-en");
+        Assert.Equal(0, await phone.Locator(table).EvaluateAsync<int>("box => box.scrollWidth - box.clientWidth"));
+    }
 }

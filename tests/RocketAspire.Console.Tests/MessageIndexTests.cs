@@ -81,7 +81,8 @@ public sealed class MessageIndexTests : IAsyncLifetime
         var recalled = await _data.Producer.SendAsync(Message("taken-back") with { DeliverAfter = TimeSpan.FromHours(2) }, Ct);
         await _data.Producer.RecallAsync(recalled, Ct);
 
-        await Eventually.TrueAsync("the rollback", async () => (await PlaceOfAsync(rolledBack.OffsetMessageId)).Kind == PlaceKind.RolledBack);
+        await Eventually.TrueAsync("the rollback", async () =>
+            (await PlaceOfAsync(rolledBack.OffsetMessageId)).Kind == PlaceKind.RolledBack);
         await Eventually.TrueAsync("the recall", async () => (await PlaceOfAsync(recalled.OffsetMessageId)).Kind == PlaceKind.Recalled);
 
         Assert.Empty(await FindEverywhereAsync("taken-back"));

@@ -28,7 +28,7 @@ public sealed class MessagesData : IAsyncDisposable
         // The last level delays long enough for the tests of waiting messages.
         var cluster = await EmbeddedCluster.StartWithAsync(
             "traceTopicEnable=true\nmessageDelayLevel=1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s "
-                + "2h\ntransactionCheckInterval=800\ntransactionCheckMax=10",
+                + "2h\ntransactionCheckInterval=800\ntransactionCheckMax=10\nrecallMessageEnable=true",
             "broker-a",
             "broker-b"
         );

@@ -85,11 +85,15 @@ public abstract class SearchPage : LivePage
             .ToList();
         if (due.Count == 0) return;
         foreach (var row in due) _checkedAt[row.OffsetId] = now;
-        await QueryAsync(async () =>
+        try
         {
             foreach (var row in due)
                 if (await Lookup.GetAsync(row.OffsetId) is { } record) await Messages.MarkIfResentAsync(record);
-        });
+        }
+        catch (Exception e) when (ClusterReader.IsClusterFault(e))
+        {
+            // The page's own queries report the failure, and the next check adds the marks.
+        }
     }
 
     /// <summary>Ends the running search and starts a new one. The former rows stay until it has had a moment to find its own.</summary>
