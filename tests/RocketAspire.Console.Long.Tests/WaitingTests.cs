@@ -85,7 +85,6 @@ public sealed class WaitingTests
     {
         BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
-        // The brokers take turns, so each gets some.
         for (var i = 0; i < 8; i++)
             await data.Producer.SendAsync(new RocketMQMessage(MessagesData.Topic, "later"u8.ToArray()) { DelayLevel = 18 }, Ct);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
@@ -93,11 +92,11 @@ public sealed class WaitingTests
         var phone = await browser.NewPageAsync(390);
         await BrowserSession.OpenAsync(phone, "/messages/waiting");
         await Assertions.Expect(phone.Locator("#waiting tbody tr")).ToHaveCountAsync(8);
+        await AssertFitsAsync(phone, "#waiting .table", "waiting-delayed");
 
         await data.Cluster.StopBrokerAsync("broker-b");
 
         await Assertions.Expect(phone.Locator("#waiting")).ToContainTextAsync("Not included, because they don't answer: broker-b");
-        await AssertFitsAsync(phone, "#waiting .table", "waiting-without-master");
         await BrowserSession.OpenAsync(phone, "/alerts");
         await AssertFitsAsync(phone, "#problems", "problems");
     }

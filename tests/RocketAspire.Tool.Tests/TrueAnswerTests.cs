@@ -97,6 +97,27 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
         Assert.Equal(id, Assert.Single(found.Json.EnumerateArray()).GetProperty("id").GetString());
     }
 
+    [Fact]
+    public async Task The_message_of_an_open_transaction_is_shown_but_not_resent()
+    {
+        await Server.CreateTopicAsync("Undecided", cancellationToken: Ct);
+        await using var producer = await RocketMQProducer.StartAsync(new RocketMQProducerOptions
+        {
+            NameServers = Server.ConnectionString,
+            Group = "undecided",
+            TransactionChecker = static (_, _) => new(TransactionState.Unknown),
+        }, Ct);
+        var half = await producer.SendInTransactionAsync(
+            new RocketMQMessage("Undecided", "x"u8.ToArray()), static (_, _) => new(TransactionState.Unknown), Ct);
+        var id = half.Send.MessageId;
+        await Eventually.TrueAsync("the half message", async () =>
+            await ToolRun.OfAsync(Server, "message", "show", id, "--topic", "Undecided") is { ExitCode: 0 });
+
+        var resend = await ToolRun.OfAsync(Server, "message", "resend", id, "--topic", "Undecided");
+
+        Assert.Equal(2, resend.ExitCode);
+    }
+
     [Theory]
     [InlineData("givers", "dead letter")]
     [InlineData("retriers", "retried")]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
@@ -57,7 +58,9 @@ internal static class ResendOperations
     private static async Task<MessageText> FindDecidedAsync(OperationCall call)
     {
         var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
-        if (message.Record.Topic != Protocol.Messages.TopicNames.TransHalf) return message;
+        // Whoever names the topic of given-up transactions, or gives the broker's id alone, has decided to do without the commit.
+        var isGivenUpUnnoticed = message.Record.Topic == TopicNames.TransCheckMaxTime && call.Get(Topic) == message.WaitsFor;
+        if (message.Record.Topic != TopicNames.TransHalf && !isGivenUpUnnoticed) return message;
         throw ToolException.WrongArgument($"message {message.Id} belongs to a transaction; only its commit may deliver it");
     }
 
