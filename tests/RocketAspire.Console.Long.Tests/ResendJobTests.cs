@@ -82,7 +82,7 @@ public sealed class ResendJobTests
     {
         await page.Locator("#resend").ClickAsync();
         if (again) await page.GetByLabel("Include messages that were already resent").CheckAsync();
-        await page.Locator("#resend-name").FillAsync(Group);
+        await page.Locator("[data-test=confirm]").FillAsync(Group);
         await page.GetByRole(AriaRole.Button, new() { Name = "Confirm" }).ClickAsync();
     }
 }

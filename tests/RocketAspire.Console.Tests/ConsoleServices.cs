@@ -4,6 +4,7 @@ using RocketAspire.Console.Access;
 using RocketAspire.Console.Audit;
 using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
+using RocketAspire.Console.Messages;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Remoting;
@@ -15,6 +16,7 @@ namespace RocketAspire.Console.Tests;
 internal sealed class ConsoleServices : IAsyncDisposable
 {
     private readonly UserStore _users = UserStore.Open(null, TimeProvider.System, NullLogger.Instance);
+    private readonly ResentMessages _resent = new(TimeProvider.System);
     private readonly ConsoleCluster _cluster;
 
     private ConsoleServices(ConsoleOptions options)
@@ -50,6 +52,8 @@ internal sealed class ConsoleServices : IAsyncDisposable
     public BrokerChanges Brokers => new(Actions, Gateway, Texts);
 
     public MessageChanges Messages => new(Actions, Gateway, Texts);
+
+    public ResendChanges Resends => new(Actions, Gateway, Texts, _resent, new(Gateway, Poller, TimeProvider.System));
 
     public UserChanges Users => new(Actions, Gateway, Texts);
 

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Console.Messages;
+using RocketAspire.Console.Changes;
 using RocketAspire.Operations;
 using RocketAspire.Testing;
 
@@ -18,11 +18,10 @@ public sealed class UnacknowledgedSendTests
         var message = new RocketMQMessage("Orders", "x"u8.ToArray());
         await console.Messages.Send(message, static _ => { }).SaveAsync();
         var record = await MessageFinder.ReadQueueAsync(console.Gateway.Context, server.Broker.Address, ("Orders", 0), 0, 1).FirstAsync(Ct);
-        var messages = new MessageActions(console.Actions, console.Gateway, new(TimeProvider.System));
         await server.Brokers[1].StopAsync();
 
         var send = await Assert.ThrowsAsync<OperationException>(() => console.Messages.Send(message, static _ => { }).SaveAsync());
-        var resend = await Assert.ThrowsAsync<OperationException>(() => messages.ResendAsync(record, ResendTarget.Topic, again: false, Ct));
+        var resend = await Assert.ThrowsAsync<OperationException>(console.Resends.Resend(record, ResendTarget.Topic, again: false).ConfirmAsync);
 
         Assert.All([send, resend], static failure => Assert.Equal(Refusals.NotAcknowledged, failure.Refusal));
     }

@@ -9,6 +9,8 @@ internal static class ChangeServices
         .AddScoped<OffsetChanges>()
         .AddScoped<BrokerChanges>()
         .AddScoped<MessageChanges>()
+        .AddScoped<ResendChanges>()
+        .AddScoped<DeadLetterResend>()
         .AddScoped<UserChanges>()
         .AddScoped<AccountChanges>();
 }

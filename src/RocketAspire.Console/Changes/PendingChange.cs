@@ -56,7 +56,8 @@ public sealed class PendingChange
             }
 
             var change = Change with { Before = now.Before, After = now.After };
-            await _actions.ChangeAsync(change, now.ApplyAsync, result => result ?? now.After).ConfigureAwait(false);
+            if (now.StartsJob) await now.ApplyAsync().ConfigureAwait(false);
+            else await _actions.ChangeAsync(change, now.ApplyAsync, result => result ?? now.After).ConfigureAwait(false);
             return true;
         }
         finally

@@ -37,6 +37,9 @@ public sealed record Proposal
     /// <summary>The number of messages that consumers lose. A confirmation holds for this number and for smaller ones.</summary>
     internal long Stake { get; init; }
 
+    /// <summary>The change runs as a job, which records itself in the audit log when it ends.</summary>
+    internal bool StartsJob { get; init; }
+
     /// <summary>Writes, and reads back. Returns the new value for the audit log when only the result tells it.</summary>
     internal Func<Task<string?>> ApplyAsync { get; }
 

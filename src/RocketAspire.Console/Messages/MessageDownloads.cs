@@ -11,10 +11,8 @@ public static class MessageDownloads
         .AddSingleton<PendingExports>()
         .AddSingleton<JobList>()
         .AddHostedService(static provider => provider.GetRequiredService<JobList>())
-        .AddScoped<DeadLetterResend>()
         .AddScoped<MessageLookup>()
-        .AddScoped<WaitingMessageReader>()
-        .AddScoped<MessageActions>();
+        .AddScoped<WaitingMessageReader>();
 
     public static IEndpointRouteBuilder MapMessageDownloads(this IEndpointRouteBuilder routes)
     {

@@ -1,5 +1,8 @@
 using System.Globalization;
+using RocketAspire.Client;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Console.Messages;
 
@@ -55,10 +58,43 @@ public sealed class ResentMessages(TimeProvider time)
 
     public void SetSent(string key) => Set(key, ResentState.Sent);
 
-    public void SetUncertain(string key) => Set(key, ResentState.Uncertain);
+    /// <summary>Whether any program has resent the message. It marks a dead letter that only the brokers know as resent.</summary>
+    internal async Task<bool> HasAsync(OperationContext call, MessageRecord record)
+    {
+        var key = KeyOf(record);
+        if (Find(key) is not null) return true;
+        if (!await DeadLetterOps.WasResentAsync(call, new(record)).ConfigureAwait(false)) return false;
+        if (TryReserve(key, again: false)) SetSent(key);
+        return true;
+    }
+
+    /// <summary>Sends a message if it can reserve it, and remembers the outcome.</summary>
+    /// <returns>The result of <paramref name="send"/>; null without a reservation.</returns>
+    internal async Task<string?> OnceAsync(string key, bool again, Func<Task<string>> send)
+    {
+        var former = Find(key);
+        if (!TryReserve(key, again)) return null;
+        try
+        {
+            var result = await send().ConfigureAwait(false);
+            SetSent(key);
+            return result;
+        }
+        catch (Exception e) when (e is RocketMQException { MayBeStored: true } or RemotingTimeoutException)
+        {
+            Set(key, ResentState.Uncertain);
+            throw;
+        }
+        catch
+        {
+            if (former is { State: var state }) Set(key, state);
+            else Release(key);
+            throw;
+        }
+    }
 
     /// <summary>Ends the reservation of a message that was not sent.</summary>
-    public void Release(string key)
+    private void Release(string key)
     {
         // The key stays in _order; removing it a second time has no effect.
         lock (_gate) _messages.Remove(key);

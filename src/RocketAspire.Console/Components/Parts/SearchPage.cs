@@ -31,8 +31,6 @@ public abstract class SearchPage : LivePage
 
     [Inject] protected MessageLookup Lookup { get; set; } = null!;
 
-    [Inject] protected MessageActions Messages { get; set; } = null!;
-
     [Inject] private ResentMessages Resent { get; set; } = null!;
 
     [Inject] private PendingExports PendingExports { get; set; } = null!;
@@ -88,7 +86,7 @@ public abstract class SearchPage : LivePage
         try
         {
             foreach (var row in due)
-                if (await Lookup.GetAsync(row.OffsetId) is { } record) await Messages.MarkIfResentAsync(record);
+                if (await Lookup.GetAsync(row.OffsetId) is { } record) await Resent.HasAsync(Gateway.Context, record);
         }
         catch (Exception e) when (ClusterReader.IsClusterFault(e))
         {
