@@ -30,7 +30,7 @@ internal static class AccountRules
         }
     }
 
-    /// <summary>Writes the permissions of ACL 1.0 for a request. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
+    /// <summary>Writes permissions of ACL 1.0. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
     public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
 
     public static string[] PermissionsIn(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);

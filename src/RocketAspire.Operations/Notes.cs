@@ -5,7 +5,8 @@ internal static class Notes
 {
     public const string GroupComesBack = "group {0} has connected clients; brokers that create groups on first use will create it again";
     public const string RouteIsLate = "the name servers don't show the change of topic {0} yet; brokers tell them within 30 seconds";
-    public const string SlavesLoseTopics = "slaves of RocketMQ 5.3.2 and 5.3.3, as those of {0}, lose topics when one has a kind or attribute";
+    public const string SlavesLoseTopics =
+        "slaves of RocketMQ 5.3.2 and 5.3.3, as those of {0}, lose topics when one has a kind or attribute";
     public const string StoresNoKind = "{0} is older than RocketMQ 5.0 and stores no kind; its topics take each kind";
     public const string SilentAboutLite = "{0} doesn't answer, so it is unknown whether it has {1} and {2}";
     public const string HiddenAboutLite = "the account may not read the settings of {0}, so it is unknown whether it has {1} and {2}";

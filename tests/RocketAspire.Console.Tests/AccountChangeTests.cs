@@ -37,7 +37,8 @@ public sealed class AccountChangeTests : IDisposable
         Assert.Equal("user, topics DENY [], groups DENY [billing=SUB mail=SUB]", AuditText.Describe(await ReadAsync()));
 
         async Task<AclAccountInfo> ReadAsync() =>
-            (await console.Gateway.Admin.Acl.GetAsync(cluster.Address(), Ct))!.Accounts.Single(static one => one.AccessKey == Shop.AccessKey);
+            (await console.Gateway.Admin.Acl.GetAsync(cluster.Address(), Ct))!.Accounts
+                .Single(static one => one.AccessKey == Shop.AccessKey);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using RocketAspire.Console.Messages;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
@@ -123,7 +124,7 @@ public sealed class MessageExportTests
     }
 
     [Fact]
-    public void A_message_is_reserved_for_sending_only_once_unless_the_user_asks_for_more()
+    public async Task A_message_is_reserved_for_sending_only_once_unless_the_user_asks_for_more()
     {
         var resent = new ResentMessages(TimeProvider.System);
 
@@ -131,13 +132,14 @@ public sealed class MessageExportTests
         Assert.False(resent.TryReserve("a", again: true));
         resent.SetSent("a");
         Assert.False(resent.TryReserve("a", again: false));
-        Assert.True(resent.TryReserve("a", again: true));
-        resent.SetUncertain("a");
+        await FailAsync("a", again: true, Refusals.MayBeStored);
         Assert.Equal(ResentState.Uncertain, resent.Find("a")?.State);
         Assert.False(resent.TryReserve("a", again: false));
-        Assert.True(resent.TryReserve("a", again: true));
-        resent.Release("a");
-        Assert.True(resent.TryReserve("a", again: false));
+        await FailAsync("b", again: false, Refusals.NotWritable);
+        Assert.True(resent.TryReserve("b", again: false));
+
+        Task FailAsync(string key, bool again, string refusal) => Assert.ThrowsAsync<OperationException>(
+            () => resent.OnceAsync(key, again, () => throw new OperationException(refusal, "orders", "broker-a")));
     }
 
     [Theory]

@@ -32,7 +32,7 @@ public sealed partial class OneWayTests
     [Fact]
     public void Other_code_uses_only_the_queries_of_the_admin_client()
     {
-        var calls = OtherSources().SelectMany(static file => AdminCall().Matches(file.Text), static (file, call) => (file.Name, call)).ToList();
+        var calls = OtherSources().SelectMany(static file => AdminCall().Matches(file.Text), static (file, call) => (file.Name, call));
         Assert.NotEmpty(calls);
 
         Assert.Empty(

@@ -97,7 +97,8 @@ public sealed class SkipTests
         Assert.Equal(12, (await cluster.Admin.Groups.GetProgressAsync(Group, topic, Ct)).Backlog);
         Assert.Null(console.Offsets.LastChange(topic, Group));
         Assert.Equal(
-            ["Change of offsets undone", "Offsets reset", "Backlog skipped"], console.Audit.Entries.Take(3).Select(static one => one.Action));
+            ["Change of offsets undone", "Offsets reset", "Backlog skipped"],
+            console.Audit.Entries.Take(3).Select(static one => one.Action));
     }
 
     [Fact]

@@ -21,7 +21,8 @@ public sealed class UnacknowledgedSendTests
         await server.Brokers[1].StopAsync();
 
         var send = await Assert.ThrowsAsync<OperationException>(() => console.Messages.Send(message, static _ => { }).SaveAsync());
-        var resend = await Assert.ThrowsAsync<OperationException>(console.Resends.Resend(record, ResendTarget.Topic, again: false).ConfirmAsync);
+        var resend = await Assert.ThrowsAsync<OperationException>(
+            console.Resends.Resend(record, ResendTarget.Topic, again: false).ConfirmAsync);
 
         Assert.All([send, resend], static failure => Assert.Equal(Refusals.NotAcknowledged, failure.Refusal));
     }

@@ -35,7 +35,8 @@ public sealed class UserChangeTests : IAsyncLifetime
         Assert.Contains("Someone has changed", await late.StopAsync(), StringComparison.Ordinal);
         await late.SaveAsync();
 
-        Assert.Equal("normal, disabled, policies [Topic:Mail=Pub Topic:Orders=Pub], default []", AuditText.Describe(await ReadAsync("shop")));
+        Assert.Equal(
+            "normal, disabled, policies [Topic:Mail=Pub Topic:Orders=Pub], default []", AuditText.Describe(await ReadAsync("shop")));
     }
 
     [Fact]

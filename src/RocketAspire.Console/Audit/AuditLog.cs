@@ -160,7 +160,8 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         var line = Encoding.UTF8.GetBytes(JsonSerializer.Serialize(entry, AuditJson.Readable.AuditEntry) + "\n");
         Directory.CreateDirectory(folder);
         using var turn = WaitForTurn(folder);
-        using var file = new FileStream(Path.Combine(folder, FileOf(entry.At)), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var path = Path.Combine(folder, FileOf(entry.At));
+        using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
         file.Seek(-Math.Min(file.Length, 1), SeekOrigin.End);
         // A line that a full disk has cut must not take the new one with it.
         if (file.ReadByte() is >= 0 and not '\n') file.WriteByte((byte)'\n');

@@ -8,9 +8,11 @@ using RocketAspire.Protocol.Headers;
 namespace RocketAspire.Console.Changes;
 
 /// <summary>Changes the accounts of ACL 1.0, and the addresses that need none.</summary>
-public sealed class AccountChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class AccountChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
+    : ChangeSource(actions, gateway, texts)
 {
     private const string Saved = "Account saved";
+    private const string AddressesChanged = "Addresses without an account changed";
 
     public PendingChange Create(AclAccountInfo account, string secret) => Begin(new(Saved, account.AccessKey), async call =>
     {
@@ -34,7 +36,10 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
 
     /// <param name="opened">The account when the form was opened.</param>
     /// <param name="secret">Brokers need it with each change.</param>
-    public PendingChange Update(AclAccountInfo opened, AclAccountInfo wanted, string secret) => Begin(new(Saved, wanted.AccessKey), async call =>
+    public PendingChange Update(AclAccountInfo opened, AclAccountInfo wanted, string secret) =>
+        Begin(new(Saved, wanted.AccessKey), call => PlanUpdateAsync(call, opened, wanted, secret));
+
+    private async Task<Proposal> PlanUpdateAsync(OperationContext call, AclAccountInfo opened, AclAccountInfo wanted, string secret)
     {
         AclAccountInfo? now = null;
         var change = await AccountOps.SaveAccountAsync(call, wanted.AccessKey, isNew: false, stored =>
@@ -44,7 +49,8 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         }).ConfigureAwait(false);
 
         var result = Merge(opened, wanted, now);
-        var locksOut = AccountOps.IsOwn(call, wanted.AccessKey) && (!result.Admin || call.Connection.Options.Credentials?.SecretKey != secret);
+        var keepsAccess = result.Admin && call.Connection.Options.Credentials?.SecretKey == secret;
+        var locksOut = AccountOps.IsOwn(call, wanted.AccessKey) && !keepsAccess;
         var proposal = new Proposal(change)
         {
             After = AuditText.Describe(result),
@@ -54,7 +60,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         if (now is not null) return OfForm(proposal with { Before = AuditText.Describe(now) }, AuditText.Describe(opened));
         var replaces = L["The brokers don't show the account's settings, so those of this form replace all of them."];
         return proposal with { Lines = [$"{L["New value"]}: {proposal.After}"], Warnings = [replaces, .. proposal.Warnings] };
-    });
+    }
 
     public PendingChange Delete(string name) => Begin(new("Account deleted", name), async call =>
         new(await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false))
@@ -64,7 +70,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
             NameToType = name,
         });
 
-    public PendingChange SetWhiteAddresses(IReadOnlyList<string> addresses) => Begin(new("Addresses without an account changed", ""), async call =>
+    public PendingChange SetWhiteAddresses(IReadOnlyList<string> addresses) => Begin(new(AddressesChanged, ""), async call =>
     {
         var lists = await AccountOps.FromNodesAsync(call, node => call.Admin.Acl.GetAsync(node, call.Token)).ConfigureAwait(false);
         var before = lists.Contains(null) ? null : AuditText.List(lists.SelectMany(static one => one!.GlobalWhiteAddresses));
@@ -93,7 +99,8 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         await ReadBack.CheckEachAsync(call, "the addresses were not changed on all brokers", nodes, async node =>
         {
             if (await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is not { } shown) return null;
-            return ReadBack.FirstDifference(node, ("globalWhiteAddrs", AuditText.List(addresses), AuditText.List(shown.GlobalWhiteAddresses)));
+            var stored = AuditText.List(shown.GlobalWhiteAddresses);
+            return ReadBack.FirstDifference(node, ("globalWhiteAddrs", AuditText.List(addresses), stored));
         }).ConfigureAwait(false);
     }
 

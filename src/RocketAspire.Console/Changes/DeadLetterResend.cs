@@ -33,8 +33,10 @@ public sealed class DeadLetterResend(
     /// <param name="effect">Says which letters these are.</param>
     /// <param name="again">Also resends letters that were resent before.</param>
     public PendingChange Some(
-        string group, string effect, Func<BackgroundWork, IAsyncEnumerable<MessageRecord>> read, ResendTarget target, bool again) => BeginJob(
-        group, target, (call, work, countSent) => ResendEachAsync(call, read(work), target, again, work, countSent), _ => Task.FromResult(effect));
+        string group, string effect, Func<BackgroundWork, IAsyncEnumerable<MessageRecord>> read, ResendTarget target, bool again) =>
+        BeginJob(
+            group, target, (call, work, countSent) => ResendEachAsync(call, read(work), target, again, work, countSent),
+            _ => Task.FromResult(effect));
 
     private PendingChange BeginJob(
         string group, ResendTarget target, Func<OperationContext, BackgroundWork, Action, Task> resend,
@@ -59,7 +61,8 @@ public sealed class DeadLetterResend(
         Task Start(OperationContext call)
         {
             var job = new Job(Actions.ClusterName, user.Name, change);
-            var hasStarted = jobs.TryStart(job, countSent => resend(call with { Note = job.Work.Note }, job.Work, countSent), Actions.Record);
+            var noting = call with { Note = job.Work.Note };
+            var hasStarted = jobs.TryStart(job, countSent => resend(noting, job.Work, countSent), Actions.Record);
             return hasStarted ? Task.CompletedTask : throw new OperationException(IsRunning);
         }
     }

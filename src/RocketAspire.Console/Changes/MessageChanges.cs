@@ -6,7 +6,8 @@ using RocketAspire.Operations;
 namespace RocketAspire.Console.Changes;
 
 /// <summary>Sends single messages.</summary>
-public sealed class MessageChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class MessageChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
+    : ChangeSource(actions, gateway, texts)
 {
     /// <param name="onSent">Receives the broker's answer.</param>
     public PendingChange Send(RocketMQMessage message, Action<SendResult> onSent) =>

@@ -88,7 +88,8 @@ public sealed class ResendChanges(
     });
 
     /// <summary>The only group that gets the copy; null for all groups of the topic.</summary>
-    internal static string? GroupOf(StoredMessage message, ResendTarget target) => target == ResendTarget.Group ? message.DeadLetterGroup : null;
+    internal static string? GroupOf(StoredMessage message, ResendTarget target) =>
+        target == ResendTarget.Group ? message.DeadLetterGroup : null;
 
     /// <exception cref="RocketMQException">A copy would reach consumers although the transaction isn't committed.</exception>
     private async Task<string?> WarningOfPlaceAsync(OperationContext call, StoredMessage message)

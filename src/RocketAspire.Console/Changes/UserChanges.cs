@@ -36,7 +36,8 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
         var aligns = now.Differs && edit.IsEmpty;
         List<string> warnings = edit.TakesAccessAway ? [.. LockOuts(call, now)] : [];
         if (aligns) warnings.Add(L["The brokers differ. All of them get these settings, and keep their password."]);
-        else if (now.Differs) warnings.Add(L["The brokers differ, and keep what you haven't changed. To align them, save an unchanged form."]);
+        else if (now.Differs)
+            warnings.Add(L["The brokers differ, and keep what you haven't changed. To align them, save an unchanged form."]);
         var proposal = new Proposal(await PlanStepsAsync(call, aligns ? UserEdit.Aligning(now, brokers) : edit).ConfigureAwait(false))
         {
             Before = AuditText.Describe(now),
@@ -115,7 +116,9 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
     /// <summary>Brokers don't tell with which user they sign, only that it must be a super user.</summary>
     private IEnumerable<string> LockOuts(OperationContext call, UserRow user)
     {
-        if (AccountOps.IsOwn(call, user.Name)) yield return L["This console uses the account itself, so the brokers will refuse the console too."];
-        if (user.IsSuper) yield return L["If brokers or proxies sign with this super user, they are locked out, and the cluster stops working."];
+        if (AccountOps.IsOwn(call, user.Name))
+            yield return L["This console uses the account itself, so the brokers will refuse the console too."];
+        if (user.IsSuper)
+            yield return L["If brokers or proxies sign with this super user, they are locked out, and the cluster stops working."];
     }
 }

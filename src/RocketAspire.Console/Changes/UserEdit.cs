@@ -21,7 +21,8 @@ public sealed record UserEdit(UserRow? Opened, UserRow Wanted, string? Password 
 
     internal bool IsEmpty => !ChangesSettings && Custom.IsEmpty && Default.IsEmpty;
 
-    internal bool TakesAccessAway => Settings is { Password: not null } or { UserType: UserInfo.Normal } or { UserStatus: UserInfo.Disable };
+    internal bool TakesAccessAway =>
+        Settings is { Password: not null } or { UserType: UserInfo.Normal } or { UserStatus: UserInfo.Disable };
 
     internal PolicyEdit Custom => new(AclInfo.Custom, Opened?.Custom ?? [], Wanted.Custom);
 

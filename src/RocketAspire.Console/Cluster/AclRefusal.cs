@@ -38,7 +38,10 @@ public sealed partial record AclRefusal(string Reason, string Subject, string Ad
         if (Unknown().Match(remark) is { Success: true } unknown)
             return new("brokers don't know the account", First(unknown), "check the access key, or add the account to their plain_acl.yml");
         if (UnknownUser().Match(remark) is { Success: true } user)
-            return new("brokers don't know the user, or it is disabled:", First(user), "check the name, or use another super user to enable it");
+        {
+            return new(
+                "brokers don't know the user, or it is disabled:", First(user), "check the name, or use another super user to enable it");
+        }
         if (Signature().Match(remark) is { Success: true } signature)
             return new("wrong secret key for account", First(signature), "check the secret key; letter case matters");
         if (NeedAdmin().Match(remark) is { Success: true } admin)

@@ -34,7 +34,7 @@ public sealed class ClusterActions(
 
     internal bool MixesClusters => poller.Current.MixesClusters;
 
-    /// <summary>Whether an entry is about this cluster. Its name may have meant another one then, and it may have gained a name server.</summary>
+    /// <summary>Whether an entry is about this cluster. A name may have meant another one, and addresses get added.</summary>
     internal bool IsOfCluster(AuditEntry entry)
     {
         var hasName = entry.Cluster == ClusterName;
