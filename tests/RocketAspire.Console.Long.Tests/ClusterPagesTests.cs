@@ -65,8 +65,7 @@ public sealed class ClusterPagesTests
         await Assertions.Expect(page.Locator("#targets tbody")).ToContainTextAsync("…cret");
         await page.GetByRole(AriaRole.Button, new() { Name = "Test" }).ClickAsync();
         await Eventually.TrueAsync("a test message", () => receiver.Requests.Count == 1);
-        await page.Locator("#rule-after").FillAsync("0");
-        await page.Locator("#rule-after").BlurAsync();
+        await page.GetByLabel("Seconds until it is reported").FillAsync("0");
         await page.Locator("#rules-save").ClickAsync();
         await Eventually.TrueAsync(
             "a saved rule", () => LiveFile.Text(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));

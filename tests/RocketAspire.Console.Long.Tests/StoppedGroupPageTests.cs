@@ -21,12 +21,15 @@ public sealed class StoppedGroupPageTests
         await using var browser = await BrowserSession.StartAsync(console);
         await browser.OpenAsync("/");
         await BrowserSession.ScreenshotAsync(browser.Page, "stopped-group");
+        await browser.OpenAsync("/alerts");
+        await Assertions.Expect(browser.Page.Locator("#problems tbody")).ToContainTextAsync("broker-b");
 
         await browser.Page.Locator("#no-master button").ClickAsync();
         await browser.Page.Locator(".mud-dialog input").FillAsync("broker-b");
         await browser.Page.Locator(".mud-dialog .mud-button-filled").ClickAsync();
 
         await Assertions.Expect(browser.Page.Locator("#no-master")).ToHaveCountAsync(0);
+        await Assertions.Expect(browser.Page.Locator("#problems")).Not.ToContainTextAsync("broker-b");
         Assert.Empty(browser.Errors);
     }
 }

@@ -55,12 +55,50 @@ public sealed class AlertTests
         Assert.Equal(1, outbox.Deliveries["ops"].Failures);
     }
 
+    [Fact]
+    public void A_new_receiver_gets_each_open_problem_once()
+    {
+        var time = new ManualTimeProvider();
+        var known = new AlertTarget { Name = "known", Url = "http://127.0.0.1/known" };
+        var added = new AlertTarget { Name = "added", Url = "http://127.0.0.1/added" };
+        var outbox = new AlertOutbox(new() { ["known"] = new() }, new AlertSender(time, NullLogger<AlertSender>.Instance), time);
+        (int, int) Follow(params AlertTarget[] targets)
+        {
+            outbox.Follow(targets, [new ProblemReport("default", Disk, time.GetUtcNow(), null)]);
+            return (outbox.Deliveries["known"].Pending.Count, outbox.Deliveries["added"].Pending.Count);
+        }
+
+        Assert.Equal((0, 1), Follow(known, added));
+        Assert.Equal((0, 1), Follow(known with { Secret = "another" }, added));
+        Assert.Equal((1, 1), Follow(known with { Url = "http://127.0.0.1/new" }, added with { Url = "http://127.0.0.1/new" }));
+    }
+
+    [Fact]
+    public async Task The_result_of_a_test_is_the_state_of_its_target()
+    {
+        var time = new ManualTimeProvider();
+        await using var receiver = await LocalReceiver.StartAsync();
+        var outbox = new AlertOutbox([], new AlertSender(time, NullLogger<AlertSender>.Instance), time);
+        var target = new AlertTarget { Name = "ops", Url = receiver.Url };
+        var message = AlertMessage.Test(new(), time.GetUtcNow(), Links);
+        outbox.Follow([target], []);
+
+        receiver.Status = 500;
+        await Assert.ThrowsAsync<AlertNotSentException>(() => outbox.TestAsync(target, message, Ct));
+        Assert.Equal("HTTP 500 Internal Server Error", outbox.Deliveries["ops"].Problem);
+
+        receiver.Status = 200;
+        await outbox.TestAsync(target, message, Ct);
+        Assert.Equal((null, time.GetUtcNow()), (outbox.Deliveries["ops"].Problem, outbox.Deliveries["ops"].DeliveredAt));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("null")]
     [InlineData("""{"clusters":{"default":null}}""")]
     [InlineData("""{"deliveries":{"ops":{"pending":[{"cluster":"default"}]}}}""")]
     [InlineData("""{"mutes":[null]}""")]
+    [InlineData("""{"clusters":{"default":{"names":{"broker-a":null}}}}""")]
     public void A_damaged_state_file_is_set_aside(string content)
     {
         using var folder = new TemporaryFolder();

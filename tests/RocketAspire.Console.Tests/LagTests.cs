@@ -164,7 +164,7 @@ public sealed class LagTests
         foreach (var (offset, isTrouble) in ((long, bool)[])[(1, false), (2, true)])
         {
             var reader = new LagReader("busy", TimeProvider.System);
-            reader.Observe([new(new(topic, "broker-a", 0), new(0, offset, 0))]);
+            reader.Observe(new([new(new(topic, "broker-a", 0), new(0, offset, 0))], 0));
             await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
             Assert.Equal(isTrouble, LagCause.Of(reader.Explain(source)).IsTrouble);
         }
@@ -271,7 +271,7 @@ public sealed class LagTests
     private static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader)
     {
         var source = new LagSource(new Dictionary<string, string> { ["broker-a"] = cluster.Address() }, [], [], null);
-        reader.Observe((await cluster.Admin.Groups.GetProgressAsync(reader.Group, null, Ct)).Queues);
+        reader.Observe(await cluster.Admin.Groups.GetProgressAsync(reader.Group, null, Ct));
         await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
         return reader.Explain(source);
     }

@@ -246,7 +246,8 @@ public sealed partial class ProblemTrackerTests
     [Fact]
     public void Each_problem_has_a_Chinese_text()
     {
-        var source = File.ReadAllText(Path.Combine(ConsoleProcess.Sources, "Alerts", "ProblemFinder.cs"));
+        var files = Directory.EnumerateFiles(Path.Combine(ConsoleProcess.Sources, "Alerts"), "*Finder.cs");
+        var source = string.Concat(files.Select(File.ReadAllText));
         string[] texts = [.. ProblemText().Matches(source).Select(static match => match.Groups[1].Value)];
 
         Assert.Equal(8, texts.Length);

@@ -20,6 +20,9 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
 
     private readonly Lock _lock = new();
 
+    /// <summary>The settings that each delivery is about, by name of the target.</summary>
+    private readonly Dictionary<string, AlertTarget> _targets = new(StringComparer.Ordinal);
+
     /// <summary>The deliveries by name of the target, for pages and the state file.</summary>
     public Dictionary<string, Delivery> Deliveries
     {
@@ -27,6 +30,28 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
         {
             lock (_lock) return new(deliveries, StringComparer.Ordinal);
         }
+    }
+
+    /// <summary>Starts afresh with each new or changed target. A new receiver gets the open problems, whose end it will hear.</summary>
+    /// <param name="open">The beginnings that were reported and have not ended.</param>
+    public void Follow(IReadOnlyList<AlertTarget> targets, IEnumerable<ProblemReport> open)
+    {
+        lock (_lock)
+        {
+            foreach (var target in targets)
+            {
+                var (before, delivery) = (_targets.GetValueOrDefault(target.Name, target), deliveries.GetValueOrDefault(target.Name));
+                _targets[target.Name] = target;
+                if (delivery is not null && before == target) continue;
+                var pending = delivery?.Pending ?? [];
+                var isNewReceiver = delivery is null || (before.Url, before.To) != (target.Url, target.To);
+                var missed = isNewReceiver ? open.ExceptBy(pending.Select(IdentityOf), IdentityOf) : [];
+                deliveries[target.Name] = new Delivery { Pending = [.. missed.Concat(pending).TakeLast(MaxPending)] };
+            }
+        }
+
+        static (string, ProblemKind, string, DateTimeOffset) IdentityOf(ProblemReport report) =>
+            (report.Cluster, report.Problem.Kind, report.Problem.Subject, report.Since);
     }
 
     public void Add(IReadOnlyCollection<ProblemReport> reports, IReadOnlyList<AlertTarget> targets)
@@ -63,12 +88,26 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
         return due.Count > 0;
     }
 
-    /// <summary>Makes the next attempt at once, because the target was changed.</summary>
-    public void RetryNow(string target)
+    /// <summary>Sends a test message, whose result becomes the target's state. After a success, what waits is due at once.</summary>
+    /// <inheritdoc cref="AlertSender.SendAsync"/>
+    public async Task<string?> TestAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
     {
-        lock (_lock)
+        try
         {
-            if (deliveries.TryGetValue(target, out var delivery)) deliveries[target] = delivery with { NextAt = default, Failures = 0 };
+            var refused = await sender.SendAsync(target, message, cancellationToken).ConfigureAwait(false);
+            Note(delivery => new Delivery { Pending = delivery.Pending, DeliveredAt = time.GetUtcNow(), Refused = refused });
+            return refused;
+        }
+        catch (AlertNotSentException e)
+        {
+            Note(delivery => delivery with { Problem = e.Message });
+            throw;
+        }
+
+        void Note(Func<Delivery, Delivery> result)
+        {
+            lock (_lock)
+                if (deliveries.TryGetValue(target.Name, out var delivery)) deliveries[target.Name] = result(delivery);
         }
     }
 

@@ -81,7 +81,8 @@ public sealed record AlertState
         state is { Clusters: not null, Deliveries: not null, Mutes: not null }
         && state.Mutes.TrueForAll(static mute => mute is { Cluster: not null, Subjects: not null })
         && state.Clusters.Values.All(static memory =>
-            memory is { Brokers: not null, Problems: not null }
+            memory is { Brokers: not null, Names: not null, BehindSince: not null, Problems: not null }
+            && memory.Names.Values.All(static names => names?.Contains(null!) is false)
             && memory.Brokers.Values.All(static count => count is >= 0 and <= MaxBrokersInGroup)
             && memory.Letters?.ContainsValue(null!) is not true
             && memory.Problems.TrueForAll(static open => open?.Cluster is not null && IsComplete(open.Problem)))
@@ -90,6 +91,7 @@ public sealed record AlertState
 
     private static bool IsComplete(Problem? problem) =>
         problem is { Subject: not null, Text: not null, Values: not null }
+        && problem.Node?.Contains(null) is not true
         && problem.Values.All(static value => value is { Name: not null, Value: not null });
 }
 

@@ -89,16 +89,28 @@ public sealed class AlertWatch : BackgroundService
         Save(isUrgent: true);
     }
 
-    /// <summary>Sends the waiting notifications of a target at once.</summary>
-    public void RetryNow(string target) => _outbox.RetryNow(target);
+    /// <inheritdoc cref="AlertOutbox.TestAsync"/>
+    public Task<string?> TestAsync(AlertTarget target, CancellationToken cancellationToken)
+    {
+        var alerts = _settings.Current.Alerts;
+        Follow(alerts.Targets);
+        return _outbox.TestAsync(target, AlertMessage.Test(alerts.Rules, _time.GetUtcNow(), Links), cancellationToken);
+    }
 
     /// <summary>Removes a problem that will not end by itself, such as a broker that was taken away for good.</summary>
-    public void Forget(OpenProblem problem)
+    public void Forget(OpenProblem open)
     {
-        lock (_lock)
-            if (_trackers.TryGetValue(problem.Cluster, out var tracker)) tracker.Forget(problem.Problem);
+        lock (_lock) _trackers.GetValueOrDefault(open.Cluster)?.Forget(open.Problem);
+        var isAboutGroup = open.Problem.Kind == ProblemKind.LostNode && open.Problem.Subject == open.Problem.BrokerGroup;
         // The next poll remembers a group again that still has a node.
-        if (problem.Problem.Kind == ProblemKind.LostNode) _clusters.Find(problem.Cluster)?.Gateway.Forget(problem.Problem.Name);
+        if (isAboutGroup) _clusters.Find(open.Cluster)?.Gateway.Forget(open.Problem.Subject);
+        Save(isUrgent: true);
+    }
+
+    /// <inheritdoc cref="ProblemTracker.ForgetGroup"/>
+    public void ForgetGroup(string cluster, string group)
+    {
+        lock (_lock) _trackers.GetValueOrDefault(cluster)?.ForgetGroup(group);
         Save(isUrgent: true);
     }
 
@@ -106,6 +118,7 @@ public sealed class AlertWatch : BackgroundService
     public async Task LookAsync(CancellationToken cancellationToken)
     {
         var alerts = _settings.Current.Alerts;
+        Follow(alerts.Targets);
         var reports = new List<ProblemReport>();
         lock (_lock)
         {
@@ -128,9 +141,10 @@ public sealed class AlertWatch : BackgroundService
 
                 reports.AddRange(tracker.Update(snapshot, alerts.Rules, _state.Mutes));
             }
+
+            if (reports.Count > 0) _outbox.Add(reports, alerts.Targets);
         }
 
-        if (reports.Count > 0) _outbox.Add(reports, alerts.Targets);
         // Before the notifications leave: after a crash in between, a repeated one would be as many as there are problems.
         Save(reports.Count > 0);
         if (await _outbox.SendDueAsync(alerts, Links, cancellationToken).ConfigureAwait(false)) Save(isUrgent: true);
@@ -157,6 +171,19 @@ public sealed class AlertWatch : BackgroundService
         catch (OperationCanceledException)
         {
             Save(isUrgent: true);
+        }
+    }
+
+    private void Follow(IReadOnlyList<AlertTarget> targets)
+    {
+        lock (_lock)
+        {
+            var reported = from cluster in _state.Clusters
+                           where _clusters.Find(cluster.Key) is not null
+                           from open in cluster.Value.Problems
+                           where open.IsReported
+                           select new ProblemReport(open.Cluster, open.Problem, open.Since, null);
+            _outbox.Follow(targets, reported);
         }
     }
 

@@ -6,6 +6,12 @@ public sealed class ClusterMemory
     /// <summary>The largest number of brokers that were registered at the same time, by broker group.</summary>
     public Dictionary<string, int> Brokers { get; set; } = new(StringComparer.Ordinal);
 
+    /// <summary>The names of these brokers, by broker group. Pages show a broker that is gone only for a while.</summary>
+    public Dictionary<string, List<string>> Names { get; set; } = new(StringComparer.Ordinal);
+
+    /// <summary>Since when each consumer group has had a backlog without a pause.</summary>
+    public Dictionary<string, DateTimeOffset> BehindSince { get; set; } = new(StringComparer.Ordinal);
+
     /// <summary>Null until the dead letters were counted for the first time: older ones are no news.</summary>
     public Dictionary<string, LetterMemory>? Letters { get; set; }
 

@@ -28,8 +28,20 @@ public sealed record ProblemValue(string Name, string Value);
 /// <param name="Text">What is wrong, in English, which pages and notifications translate.</param>
 public sealed record Problem(ProblemKind Kind, string Subject, string Text, IReadOnlyList<ProblemValue> Values)
 {
-    /// <summary>The subject without the number that a lost slave has behind the name of its group.</summary>
-    internal string Name => Subject.Split(' ')[0];
+    /// <summary>The name and address that the Overview shows for the node with this problem; null for none.</summary>
+    public IReadOnlyList<string>? Node { get; init; }
+
+    /// <summary>The broker group of a lost broker, unless it is the subject.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>For a problem of brokers. The subject of a lost broker without a name is its group with a number.</summary>
+    internal string BrokerGroup => Group ?? Subject.Split(' ')[0];
+
+    /// <summary>The name that mutes this problem, and as few others as possible.</summary>
+    internal string MuteName => Kind == ProblemKind.Disk && Node is [var name, ..] ? name : Subject;
+
+    /// <summary>Each name that mutes this problem.</summary>
+    internal IEnumerable<string> Names => [Subject, BrokerGroup, .. Node ?? []];
 }
 
 /// <summary>A problem that has been seen and has not ended. The state file contains it.</summary>
@@ -47,6 +59,15 @@ public sealed class OpenProblem
 
     /// <summary>Whether its notification was handed over to the targets.</summary>
     public bool IsReported { get; set; }
+
+    /// <summary>Whether a user has said that the node won't come back. Neither pages nor targets hear of the problem any more.</summary>
+    public bool IsForgotten { get; set; }
+
+    /// <summary>Whether the last poll told neither that the problem lasts nor that it is gone.</summary>
+    internal bool IsUnknown { get; set; }
+
+    /// <summary>Any other problem that is still seen needs a remedy or a mute.</summary>
+    internal bool MayBeForgotten => Problem.Kind == ProblemKind.LostNode || IsUnknown;
 }
 
 /// <summary>The beginning or the end of a problem, as notifications tell it.</summary>

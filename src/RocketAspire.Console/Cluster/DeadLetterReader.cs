@@ -63,7 +63,9 @@ internal sealed class DeadLetterReader
                 continue;
             }
 
-            _counts[GroupOf(topic)] = queues.Value.Sum(static queue => queue.Value.MaxOffset);
+            // The list of topics doesn't tell that a missing broker has queues of this one.
+            var least = now.Unread.Count > 0 ? _counts.GetValueOrDefault(GroupOf(topic)) : 0;
+            _counts[GroupOf(topic)] = Math.Max(least, queues.Value.Sum(static queue => queue.Value.MaxOffset));
             _kept[GroupOf(topic)] = DeadLetterStock.Of(queues.Value);
         }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 
@@ -57,14 +58,14 @@ internal sealed class GroupRowReader(ClusterGateway gateway, TimeProvider time)
     }
 
     public async Task<IReadOnlyDictionary<string, GroupRow>> ReadAsync(
-        ClusterSnapshot now, ILookup<string, KeyValuePair<MessageQueue, ConsumeOffset>> offsets, CancellationToken cancellationToken)
+        ClusterSnapshot now, IReadOnlyDictionary<string, GroupProgress> offsets, CancellationToken cancellationToken)
     {
         var settings = now.ConsumerGroups.ToDictionary(static one => one.Name, static one => one.Configs.Values, StringComparer.Ordinal);
-        var sources = settings.Keys.Union(offsets.Select(static group => group.Key))
+        var sources = settings.Keys.Union(offsets.Keys)
             .ToDictionary(static name => name, name => SourceOf(now, name, settings.GetValueOrDefault(name)), StringComparer.Ordinal);
         foreach (var gone in _readers.Keys.Except(sources.Keys)) _readers.TryRemove(gone, out _);
         var readers = sources.Keys.ToDictionary(static name => name, name => _readers.GetOrAdd(name, _ => new(name, time)));
-        foreach (var (name, reader) in readers) reader.Observe([.. offsets[name]]);
+        foreach (var (name, reader) in readers) reader.Observe(offsets.GetValueOrDefault(name) ?? new([], 0));
 
         var call = gateway.Context with { Token = cancellationToken };
         await Turns.RunAsync(Wanted(now, sources), name => readers[name].AskAsync(call, sources[name])).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
@@ -14,7 +15,7 @@ internal sealed class ProgressReader(TimeProvider time)
 
     /// <param name="gaps">Receives the reasons of failed requests.</param>
     /// <returns>The snapshot with the sums, and the queues of each consumer group.</returns>
-    public async Task<(ClusterSnapshot Next, ILookup<string, KeyValuePair<MessageQueue, ConsumeOffset>> Offsets)> ReadAsync(
+    public async Task<(ClusterSnapshot Next, IReadOnlyDictionary<string, GroupProgress> Offsets)> ReadAsync(
         OperationContext call, ClusterSnapshot now, List<string> gaps, CancellationToken cancellationToken)
     {
         var uneven = new UnevenTopics(now.Topics.SelectMany(static topic => topic.Configs));
@@ -25,12 +26,16 @@ internal sealed class ProgressReader(TimeProvider time)
         foreach (var (broker, table) in tables)
             _groupsAt[broker] = [.. table.Groups.Keys.Where(group => table.Of(group) is not { Queues.Count: 0 })];
         var unread = now.Groups.Select(static group => group.Name).Except(tables.Keys).ToList();
-        var queues = tables.Values.SelectMany(static table => table.Groups)
-            .SelectMany(static group => group.Value.Queues.Select(queue => (Group: group.Key, Queue: queue)))
-            .ToList();
-        var progress = queues.GroupBy(static one => (one.Group, one.Queue.Key.Topic), static one => one.Queue.Value)
-            .Select(static topic => Of(topic.Key.Group, topic.Key.Topic, [.. topic]))
-            .ToList();
+        var offsets = tables.Values.SelectMany(static table => table.Groups)
+            .Where(static group => group.Value.Queues.Count > 0)
+            .GroupBy(static group => group.Key, static group => group.Value)
+            .ToDictionary(static parts => parts.Key, Join, StringComparer.Ordinal);
+        List<TopicProgress> progress =
+        [
+            .. from one in offsets
+               from topic in one.Value.Queues.GroupBy(static queue => queue.Key.Topic, static queue => queue.Value)
+               select Of(one.Key, topic.Key, [.. topic]),
+        ];
         var backlog = new SortedDictionary<string, long>(StringComparer.Ordinal);
         foreach (var row in progress) backlog[row.Group] = backlog.GetValueOrDefault(row.Group) + Math.Max(0, row.Stored - row.Consumed);
         var affected = unread.Count == 0 ? [] : now.ConsumerGroups.Select(static group => group.Name).Union(backlog.Keys);
@@ -42,8 +47,11 @@ internal sealed class ProgressReader(TimeProvider time)
             StringComparer.Ordinal);
         return (
             now with { Progress = progress, ProgressAt = time.GetUtcNow(), Backlog = backlog, Unread = unread, UnreadOf = unreadOf },
-            queues.ToLookup(static one => one.Group, static one => one.Queue, StringComparer.Ordinal));
+            offsets);
     }
+
+    private static GroupProgress Join(IEnumerable<ConsumeStats> brokers) =>
+        new([.. brokers.SelectMany(static one => one.Queues)], brokers.Sum(static one => one.ConsumeTps));
 
     private static TopicProgress Of(string group, string topic, IReadOnlyList<ConsumeOffset> queues)
     {

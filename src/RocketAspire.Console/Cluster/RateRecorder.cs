@@ -22,7 +22,7 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
 
     private readonly PutTimesReader _putTimes = new();
     private readonly Dictionary<string, double> _busy = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (long Consumed, DateTimeOffset At)> _consumed = new(StringComparer.Ordinal);
+    private Dictionary<(string Group, string Topic), long> _consumed = [];
     private Dictionary<string, long> _stored = [];
     private string _cluster = "";
     private DateTimeOffset _topicsAt;
@@ -75,6 +75,7 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
     private void RecordProgress(ClusterSnapshot snapshot)
     {
         if (snapshot.ProgressAt == _progressAt) return;
+        RecordConsumption(snapshot, snapshot.ProgressAt - _progressAt);
         _progressAt = snapshot.ProgressAt;
         // A figure that is unknown or lacks a broker leaves a gap in its chart.
         foreach (var (group, row) in snapshot.GroupRows)
@@ -83,27 +84,20 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
             if (row.Backlog is { } backlog) AddUnlessAlwaysZero(SeriesPrefix.Backlog + group, snapshot.At, backlog);
             if (row.Delay is { } delay) AddUnlessAlwaysZero(SeriesPrefix.Delay + group, snapshot.At, delay.TotalSeconds);
         }
+    }
 
-        if (snapshot.Unread.Count > 0)
-        {
-            _consumed.Clear();
-            return;
-        }
-        foreach (
-            var topic in snapshot.Progress.Where(static row => !ClusterSnapshot.IsSystemGroup(row.Group)).GroupBy(static row => row.Topic)
-        )
-        {
-            var consumed = topic.Sum(static row => row.Consumed);
-            if (_consumed.TryGetValue(topic.Key, out var last) && snapshot.ProgressAt > last.At)
-            {
-                AddUnlessAlwaysZero(
-                    SeriesPrefix.TopicOut + topic.Key,
-                    snapshot.At,
-                    Math.Max(0, consumed - last.Consumed) / (snapshot.ProgressAt - last.At).TotalSeconds
-                );
-            }
-            _consumed[topic.Key] = (consumed, snapshot.ProgressAt);
-        }
+    private void RecordConsumption(ClusterSnapshot snapshot, TimeSpan elapsed)
+    {
+        var before = _consumed;
+        var rows = snapshot.Unread.Count > 0 ? [] : snapshot.Progress.Where(static row => !ClusterSnapshot.IsSystemGroup(row.Group));
+        _consumed = rows.ToDictionary(static row => (row.Group, row.Topic), static row => row.Consumed);
+        if (elapsed <= TimeSpan.Zero) return;
+        foreach (var topic in rows.Where(row => before.ContainsKey((row.Group, row.Topic))).GroupBy(static row => row.Topic))
+            AddUnlessAlwaysZero(SeriesPrefix.TopicOut + topic.Key, snapshot.At, topic.Sum(ConsumedSince) / elapsed.TotalSeconds);
+
+        // The offsets of a group that consumes nothing move only when an administrator moves them.
+        long ConsumedSince(TopicProgress row) =>
+            snapshot.GroupRows.GetValueOrDefault(row.Group)?.Rate == 0 ? 0 : Math.Max(0, row.Consumed - before[(row.Group, row.Topic)]);
     }
 
     private async Task RecordTopicsAsync(ClusterSnapshot snapshot, TimeSpan elapsed, CancellationToken cancellationToken)

@@ -25,6 +25,10 @@ public sealed record GroupClient(string ClientId, ConsumerRunningInfo? Info, str
         && report.GetValueOrDefault("PROP_CONSUME_TYPE") == "CONSUME_PASSIVELY"
         && report.ContainsKey("PROP_THREADPOOL_CORE_SIZE")
         && Info.Subscriptions.Any(one => one.Topic == topic);
+
+    /// <summary>Whether failures explain an offset of the topic that stands still. In an ordered queue, one is enough.</summary>
+    internal bool IsHeldUpByFailures(string topic) => Info?.Status.GetValueOrDefault(topic) is { } status
+        && status.ConsumeFailedTPS > (NeedsLocks(topic) ? 0 : status.ConsumeOKTPS);
 }
 
 /// <summary>Different subscriptions to a topic within a group.</summary>

@@ -163,13 +163,20 @@ public static class LagCause
                 "its handler probably waits for a database, a lock or another service; give such calls a time limit"
             );
         }
+        const string Advice = "see the exceptions in the log of the application";
+        if (lag.Queues.FirstOrDefault(queue => queue.IsRetried(lag.At)) is { } retried)
+        {
+            var place = $"{retried.Held!.ClientId}, {NameOf(retried.Queue)}";
+            return new(LagState.Failing, "a message fails again and again, and holds up its queue:", place, Advice);
+        }
+
         var (failed, done) = (StatusOf(lag).Sum(static one => one.ConsumeFailedTPS), StatusOf(lag).Sum(static one => one.ConsumeOKTPS));
         return failed > done
             ? new(
                 LagState.Failing,
                 "in the last minutes, most calls of the group's handlers failed:",
                 $"{Figures.Rate(100 * failed / (failed + done))} %",
-                "see the exceptions in the log of the application")
+                Advice)
             : null;
     }
 

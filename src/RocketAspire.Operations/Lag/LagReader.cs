@@ -1,6 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
+using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -36,10 +38,13 @@ internal sealed class LagReader(string group, TimeProvider time)
     /// <summary>The clients of a group that keeps up are asked only to compare their subscriptions and their order.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(5);
 
+    /// <summary>For this time the rates of brokers and of the trail include what a client consumed before it left.</summary>
+    private static readonly TimeSpan RatesLinger = TimeSpan.FromSeconds(90);
+
     private volatile Facts _facts = new();
     private volatile OffsetTrail _trail = OffsetTrail.Empty;
     private volatile IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> _offsets = [];
-    private bool _hadClients;
+    private volatile bool _isServed;
 
     public string Group { get; } = group;
 
@@ -56,15 +61,11 @@ internal sealed class LagReader(string group, TimeProvider time)
     public void Continue(LagReader other) => (_facts, _trail) = (other._facts with { MembersAt = default }, other._trail);
 
     /// <summary>Takes the group's current offsets. It sends no request.</summary>
-    public void Observe(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> offsets)
+    public void Observe(GroupProgress progress)
     {
-        var facts = _facts;
-        _offsets = offsets;
-        _trail = _trail.With(time.GetUtcNow(), AllQueues(facts));
-        // What the last client consumed before it left doesn't show that the group still consumes.
-        var hasClients = facts.Clients is { Connections.Count: > 0 };
-        if (_hadClients && !hasClients) _trail = _trail.WithoutRates();
-        _hadClients = hasClients;
+        _offsets = progress.Queues;
+        _isServed = progress.ConsumeTps > 0;
+        _trail = _trail.With(time.GetUtcNow(), AllQueues(_facts));
     }
 
     /// <summary>Asks brokers and clients about the offsets that were observed last.</summary>
@@ -117,13 +118,14 @@ internal sealed class LagReader(string group, TimeProvider time)
         return differences;
     }
 
-    private static Facts WithClients(Facts facts, Gathered<List<ConsumerConnections>> lists)
+    private Facts WithClients(Facts facts, Gathered<List<ConsumerConnections>> lists)
     {
         var connected = lists.Value.FindAll(static list => list.Connections.Count > 0);
         return facts with
         {
             // A broker that didn't answer may have the only client.
             Clients = FigureReader.Merge(connected) ?? (lists.IsWhole ? new() : null),
+            ClientSeenAt = connected.Count > 0 ? time.GetUtcNow() : facts.ClientSeenAt,
             // A client has one connection to each broker, so an id that a broker lists twice belongs to two clients.
             DuplicateIds =
             [
@@ -133,10 +135,18 @@ internal sealed class LagReader(string group, TimeProvider time)
         };
     }
 
+    /// <summary>
+    /// An administrator's skip moves offsets too. So a group without listed clients consumes only while brokers deliver messages to it, as
+    /// they do for clients that pop through Apache's proxy.
+    /// </summary>
+    private bool HasNoConsumer(Facts facts) =>
+        facts.Clients is { Connections.Count: 0 } && (!_isServed || time.GetUtcNow() - facts.ClientSeenAt < RatesLinger);
+
     private GroupLag Explain(LagSource source, Facts facts)
     {
         var trail = _trail;
         var (arriving, consumed) = trail.Rates;
+        if (HasNoConsumer(facts)) consumed = 0;
         List<QueueLag> queues = [.. AllQueues(facts).Select(queue => Describe(queue.Key, queue.Value, facts, trail))];
         return new()
         {
@@ -301,6 +311,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             var report = new HeldQueue(member.ClientId, queue.Value, now, now, TimeSpan.FromMilliseconds(handlerMs))
             {
                 Offset = places.GetValueOrDefault(queue.Key)?.ConsumerOffset ?? -1,
+                IsHeldUpByFailures = member.IsHeldUpByFailures(queue.Key.Topic),
             };
             return report with { Since = facts.Held.GetValueOrDefault(queue.Key)?.FirstOrDefault(report.Repeats)?.Since ?? now };
         }
@@ -310,6 +321,9 @@ internal sealed class LagReader(string group, TimeProvider time)
     private sealed record Facts
     {
         public ConsumerConnections? Clients { get; init; }
+
+        /// <summary>When brokers last listed a client.</summary>
+        public DateTimeOffset ClientSeenAt { get; init; }
 
         public IReadOnlyList<string> DuplicateIds { get; init; } = [];
 

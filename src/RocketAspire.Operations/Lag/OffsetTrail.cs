@@ -24,24 +24,29 @@ internal sealed record OffsetTrail
     /// <summary>A time after which all of a queue's backlog has arrived; null when the readings don't show one.</summary>
     public DateTimeOffset? NotBefore(MessageQueue queue) => Queues.GetValueOrDefault(queue).NotBefore;
 
-    /// <summary>Measures the rates anew.</summary>
-    public OffsetTrail WithoutRates() => this with { Sums = [.. Sums.TakeLast(1)] };
-
     public OffsetTrail With(DateTimeOffset now, IEnumerable<KeyValuePair<MessageQueue, ConsumeOffset>> queues)
     {
         var (before, stored, consumed) = Sums is [.., var last] ? last : default;
         var next = new Dictionary<MessageQueue, (ConsumeOffset, DateTimeOffset?)>();
+        var wentBack = false;
         foreach (var (queue, place) in queues)
         {
-            // A queue that appears, as with a broker that returns, adds nothing to the rates, and neither does an offset that goes back.
+            // A queue that appears, as with a broker that returns, adds nothing to the rates.
             next[queue] = (place, null);
-            if (!Queues.TryGetValue(queue, out var known) || place.ConsumerOffset < known.Place.ConsumerOffset) continue;
+            if (!Queues.TryGetValue(queue, out var known)) continue;
+            if (place.ConsumerOffset < known.Place.ConsumerOffset)
+            {
+                wentBack = true;
+                continue;
+            }
+
             stored += Math.Max(0, place.BrokerOffset - known.Place.BrokerOffset);
             consumed += place.ConsumerOffset - known.Place.ConsumerOffset;
             next[queue] = (place, place.ConsumerOffset >= known.Place.BrokerOffset ? before : known.NotBefore);
         }
 
-        var kept = Sums.Where((sum, i) => now - sum.At <= Window || i == Sums.Count - 1);
+        // An offset that goes back undoes what the earlier readings took for progress, so the rates are measured anew.
+        var kept = wentBack ? [] : Sums.Where((sum, i) => now - sum.At <= Window || i == Sums.Count - 1);
         return new() { Queues = next, Sums = [.. kept, (now, stored, consumed)] };
     }
 }

@@ -15,6 +15,9 @@ public sealed record HeldQueue(string ClientId, ProcessQueueInfo Info, DateTimeO
     /// <summary>The group's offset at the broker, at the time of the report.</summary>
     internal long Offset { get; init; }
 
+    /// <inheritdoc cref="GroupClient.IsHeldUpByFailures"/>
+    internal bool IsHeldUpByFailures { get; init; }
+
     /// <summary>Whether the client has the same first unfinished message as in an earlier report, or still none and no progress.</summary>
     internal bool Repeats(HeldQueue earlier) => ClientId == earlier.ClientId && (Info.CachedMsgCount > 0
         ? earlier.Info.CachedMsgCount > 0 && earlier.Info.CachedMsgMinOffset == Info.CachedMsgMinOffset
@@ -70,17 +73,27 @@ public sealed record QueueLag(MessageQueue Queue, ConsumeOffset Place)
         HeldEmpty is { Info.Droped: false } held && held.Offset == Place.ConsumerOffset && held.Info.CommitOffset <= Place.ConsumerOffset
         && held.At - held.Since >= OffsetTrail.ShortestMeasurement && held.Since - WaitsSince > ShortDelay && Backlog > 0;
 
-    /// <summary>For how long the holder hasn't finished its first message; null when it makes progress.</summary>
+    /// <summary>Whether the holder delivers its first message again and again, because the handler fails.</summary>
+    internal bool IsRetried(DateTimeOffset now) => Held is { IsHeldUpByFailures: true } held && StandsStill(held, now);
+
+    /// <summary>For how long a handler hasn't returned from the first message; null when the holder makes progress or retries.</summary>
     public TimeSpan? Stuck(DateTimeOffset now)
     {
         if (Held is not { Info: { CachedMsgCount: > 0, Droped: false } info } held || Backlog == 0) return null;
         var lastStart = DateTimeOffset.FromUnixTimeMilliseconds(info.LastConsumeTimestamp);
         if (info.LastConsumeTimestamp > 0 && held.At - lastStart > StuckAfter) return now - lastStart;
+        if (held.IsHeldUpByFailures) return null;
         // On a busy topic other threads go on with later messages, so only the offset that stands still shows a handler that hangs.
-        var stands = held.At - held.Since;
         var isOvertaken = info.CachedMsgCount <= FewMessages && Backlog > 2L * info.CachedMsgCount;
-        if (isOvertaken && Delay(now) > ShortDelay && stands >= OffsetTrail.ShortestMeasurement && stands > 3 * held.HandlerTime)
-            return Delay(now);
-        return stands > StuckAfter ? now - held.Since : null;
+        if (isOvertaken && StandsStill(held, now)) return Delay(now);
+        return held.At - held.Since > StuckAfter ? now - held.Since : null;
+    }
+
+    /// <summary>Whether a late message stays the first one for much longer than the handler usually takes.</summary>
+    private bool StandsStill(HeldQueue held, DateTimeOffset now)
+    {
+        var stands = held.At - held.Since;
+        var isLong = stands >= OffsetTrail.ShortestMeasurement && stands > 3 * held.HandlerTime;
+        return isLong && held.Info is { CachedMsgCount: > 0, Droped: false } && Delay(now) > ShortDelay;
     }
 }

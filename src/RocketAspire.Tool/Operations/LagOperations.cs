@@ -56,7 +56,7 @@ internal static class LagOperations
         async Task<LagSource> ReadAsync()
         {
             var (rows, reading) = (new RowReader(call), figures.ProgressAsync(group.Name));
-            reader.Observe((await rows.TakeAsync(reading)).Queues);
+            reader.Observe(await rows.TakeAsync(reading));
             var gaps = (await reading).Gaps;
             var masters = brokers.Where(one => one.IsMaster && !gaps.ContainsKey(one.BrokerName)).DistinctBy(static one => one.BrokerName)
                 .ToDictionary(static one => one.BrokerName, static one => one.Address, StringComparer.Ordinal);

@@ -1,0 +1,110 @@
+using RocketAspire.Client;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Console.Tests;
+
+/// <summary>An offset that stands still or jumps has several possible causes, which the diagnosis tells apart.</summary>
+public sealed class TrueDiagnosisTests
+{
+    private const string Group = "parcels";
+
+    /// <summary>It begins in the past, so that the client's last call is still recent after the reader has watched two minutes.</summary>
+    private readonly ManualTimeProvider _time = new(TimeProvider.System.GetUtcNow().AddSeconds(-90));
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public async Task An_ordered_group_whose_handler_throws_is_failing_and_not_stuck(int successes)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await SendAsync(cluster, successes + 2);
+        var failures = 0;
+        var options = cluster.Consumer(topic, Group) with { Orderly = true };
+        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
+        {
+            if (message.QueueOffset < successes) return new(ConsumeResult.Success);
+            Interlocked.Increment(ref failures);
+            throw new InvalidOperationException("no stock");
+        }, Ct);
+        await Eventually.TrueAsync("the handler has failed twice", () => Volatile.Read(ref failures) >= 2);
+        await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, successes, Ct);
+        var reader = new LagReader(Group, _time) { IsDetailed = true };
+        await ReadAsync(cluster, reader);
+
+        _time.Advance(TimeSpan.FromSeconds(125));
+        var lag = await ReadAsync(cluster, reader);
+
+        var finding = LagCause.Of(lag);
+        Assert.Equal((LagState.Failing, "a message fails again and again, and holds up its queue:"), (finding.State, finding.Text));
+        Assert.All(lag.Queues, queue => Assert.Null(queue.Stuck(lag.At)));
+    }
+
+    [Fact]
+    public void A_handler_that_has_failed_and_then_hangs_is_stuck()
+    {
+        var now = _time.GetUtcNow();
+        var info = new ProcessQueueInfo { CachedMsgCount = 1, LastConsumeTimestamp = now.AddMinutes(-2).ToUnixTimeMilliseconds() };
+        var held = new HeldQueue("a", info, now, now.AddMinutes(-3), TimeSpan.Zero) { IsHeldUpByFailures = true };
+        var queue = new QueueLag(new("orders", "broker-a", 0), new(2, 0, 0)) { Held = held, WaitsSince = now.AddMinutes(-3) };
+        var clients = new ConsumerConnections { Connections = [new("a", "127.0.0.1:5", "JAVA", 409)] };
+
+        Assert.Equal(LagState.Stuck, LagCause.Of(new() { At = now, Clients = clients, Queues = [queue] }).State);
+    }
+
+    [Fact]
+    public async Task A_skip_and_its_undo_are_no_consumption_of_a_group_without_clients()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await SendAsync(cluster, 50);
+        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = Group }, cancellationToken: Ct);
+        var reader = new LagReader(Group, _time);
+
+        foreach (var (offset, state) in ((int, LagState)[])[(0, LagState.Stopped), (50, LagState.Idle), (0, LagState.Stopped)])
+        {
+            await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, offset, Ct);
+            _time.Advance(TimeSpan.FromSeconds(5));
+            var lag = await ReadAsync(cluster, reader);
+            Assert.Equal((state, 0), (LagCause.Of(lag).State, lag.ConsumeRate));
+        }
+    }
+
+    [Fact]
+    public async Task A_group_without_listed_clients_has_a_rate_while_brokers_deliver_to_it_and_a_reset_measures_it_anew()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await SendAsync(cluster, 50);
+        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = Group }, cancellationToken: Ct);
+        var reader = new LagReader(Group, _time);
+
+        foreach (var (offset, rate) in ((int, double?)[])[(0, null), (40, 8), (0, null), (5, 1)])
+        {
+            await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, offset, Ct);
+            _time.Advance(TimeSpan.FromSeconds(5));
+            Assert.Equal(rate, (await ReadAsync(cluster, reader, deliveries: 3)).ConsumeRate);
+        }
+    }
+
+    private static async Task<string> SendAsync(EmbeddedCluster cluster, int count)
+    {
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        for (var i = 0; i < count; i++) await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        await cluster.ReadAsync(topic, count);
+        return topic;
+    }
+
+    /// <param name="deliveries">Replaces the broker's rate.</param>
+    private static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader, double? deliveries = null)
+    {
+        var source = new LagSource(new Dictionary<string, string> { ["broker-a"] = cluster.Address() }, [], [], null);
+        var progress = await cluster.Admin.Groups.GetProgressAsync(Group, null, Ct);
+        reader.Observe(progress with { ConsumeTps = deliveries ?? progress.ConsumeTps });
+        await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
+        return reader.Explain(source);
+    }
+}
