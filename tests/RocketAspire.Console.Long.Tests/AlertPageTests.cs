@@ -27,7 +27,7 @@ public sealed class AlertPageTests
         await browser.OpenAsync("/alerts");
         await Assertions.Expect(page.Locator("#problems")).ToContainTextAsync("No problem is known");
 
-        await cluster.DisposeAsync();
+        foreach (var node in (string[])["namesrv-1", "broker-a"]) await cluster.StopBrokerAsync(node);
 
         await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("A name server doesn't answer");
         await Assertions.Expect(page.Locator("#unseen")).ToContainTextAsync("default");
