@@ -30,6 +30,8 @@ internal sealed class ConsoleServices : IAsyncDisposable
 
     public ClusterGateway Gateway => _cluster.Gateway;
 
+    public RateHistory History => _cluster.History;
+
     public ClusterPoller Poller => _cluster.Poller;
 
     public AuditLog Audit { get; }

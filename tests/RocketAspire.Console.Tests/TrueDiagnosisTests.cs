@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
@@ -87,6 +88,38 @@ public sealed class TrueDiagnosisTests
             _time.Advance(TimeSpan.FromSeconds(5));
             Assert.Equal(rate, (await ReadAsync(cluster, reader, deliveries: 3)).ConsumeRate);
         }
+    }
+
+    [Fact]
+    public async Task The_chart_of_a_topic_shows_what_was_consumed_and_not_what_was_skipped()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await SendAsync(cluster, 50);
+        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = Group }, cancellationToken: Ct);
+        await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, 0, Ct);
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers);
+        await ShowsAsync(static row => row is { Backlog: 50, Clients: 0 });
+
+        await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, 40, Ct);
+        await ShowsAsync(static row => row.Backlog == 10);
+        Assert.False(console.History.Has(SeriesPrefix.TopicOut + topic));
+
+        var release = new TaskCompletionSource();
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic, Group), async (_, stop) =>
+        {
+            await release.Task.WaitAsync(stop);
+            return ConsumeResult.Success;
+        }, Ct);
+        await ShowsAsync(static row => row.Clients == 1);
+        release.SetResult();
+        await ShowsAsync(static row => row.Backlog == 0);
+        Assert.True(console.History.Has(SeriesPrefix.TopicOut + topic));
+
+        Task ShowsAsync(Func<GroupRow, bool> isExpected) => Eventually.TrueAsync("the row of the group", () =>
+        {
+            console.Poller.PollNow();
+            return console.Poller.Current.GroupRows.TryGetValue(Group, out var row) && isExpected(row);
+        });
     }
 
     private static async Task<string> SendAsync(EmbeddedCluster cluster, int count)
