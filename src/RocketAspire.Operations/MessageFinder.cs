@@ -22,7 +22,7 @@ internal static class MessageFinder
         // A producer's id may look like a broker's, so the search for producers' ids comes first.
         if (!string.IsNullOrEmpty(topic))
         {
-            var copies = await new MessageIndex(call with { Reader = reader }, id, isId: true).FindAsync(topic).ConfigureAwait(false);
+            var copies = await new KeyLookup(call with { Reader = reader }, id, isId: true).FindAsync(topic).ConfigureAwait(false);
             if (copies is ({ Count: > 0 }, _)) return copies;
         }
 

@@ -19,30 +19,11 @@ internal static class OffsetOps
     /// <summary>Makes the group continue at a store time; null skips the backlog. The result is the new offset of each queue.</summary>
     /// <param name="ends">Those of an earlier preview; null for the present ones. Later messages are not skipped.</param>
     public static async Task<PlannedChange<IReadOnlyList<OffsetMove>, IReadOnlyDictionary<MessageQueue, long>>> ResetAsync(
-        OperationContext call, string topic, string group, DateTimeOffset? time, QueueEnds? ends = null)
+        OperationContext call, string topic, string group, DateTimeOffset? time, PreviewedEnds? ends = null)
     {
         var route = await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
-        var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
-            .ConfigureAwait(false), topic);
-        // A slave would accept the request and change nothing. Each master must answer before the first one changes.
-        foreach (var master in route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName)).ToList())
-        {
-            var request = RemotingCommand.CreateRequest(
-                RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(group, topic).ToExtFields());
-            var stats = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
-            // Only a broker that names the parent moves the offsets of its lite topics.
-            if (isLite && stats.ExtFields["liteParent"] != topic) throw new OperationException(Refusals.LiteOffsets, group);
-        }
-
-        var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
-        // A reset through the clients reaches only the write queues.
-        foreach (var queues in route.QueueDatas.Where(one => isOnline && !isLite && one.ReadQueueNums > one.WriteQueueNums))
-        {
-            if (!await ResetsInBrokerAsync(call, Lookup.MasterOf(route, queues.BrokerName)).ConfigureAwait(false))
-                throw new OperationException(Refusals.ResetsOnlyWriteQueues, queues.BrokerName, group);
-        }
-
-        ends ??= await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
+        var (isLite, isOnline) = await CheckResetAsync(call, topic, group, route).ConfigureAwait(false);
+        ends ??= await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
         return new(MovesAsync, ApplyAsync);
 
         async Task<IReadOnlyList<OffsetMove>> MovesAsync()
@@ -89,7 +70,7 @@ internal static class OffsetOps
             }
 
             // Only a time is left to spare newer messages. Brokers of 4.9 then take the nearest message, which may be the last old one.
-            var now = await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            var now = await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
             if (now.Total(broker) > ends.Total(broker)) reset = new(call.Admin.Calls, topic, group, ends.After(broker), maySkip: true);
             return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
         }
@@ -177,6 +158,33 @@ internal static class OffsetOps
             {
                 foreach (var change in changes) await change.ApplyAsync().ConfigureAwait(false);
             });
+    }
+
+    /// <returns>Whether the group reads the topic's lite topics, and whether it has clients.</returns>
+    private static async Task<(bool IsLite, bool IsOnline)> CheckResetAsync(
+        OperationContext call, string topic, string group, TopicRouteData route)
+    {
+        var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
+            .ConfigureAwait(false), topic);
+        // A slave would accept the request and change nothing. Each master must answer before the first one changes.
+        foreach (var master in route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName)).ToList())
+        {
+            var request = RemotingCommand.CreateRequest(
+                RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(group, topic).ToExtFields());
+            var stats = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
+            // Only a broker that names the parent moves the offsets of its lite topics.
+            if (isLite && stats.ExtFields["liteParent"] != topic) throw new OperationException(Refusals.LiteOffsets, group);
+        }
+
+        var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
+        // A reset through the clients reaches only the write queues.
+        foreach (var queues in route.QueueDatas.Where(one => isOnline && !isLite && one.ReadQueueNums > one.WriteQueueNums))
+        {
+            if (!await ResetsInBrokerAsync(call, Lookup.MasterOf(route, queues.BrokerName)).ConfigureAwait(false))
+                throw new OperationException(Refusals.ResetsOnlyWriteQueues, queues.BrokerName, group);
+        }
+
+        return (isLite, isOnline);
     }
 
     private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(

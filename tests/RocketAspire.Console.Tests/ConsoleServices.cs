@@ -45,9 +45,9 @@ internal sealed class ConsoleServices : IAsyncDisposable
 
     public Preferences Texts { get; } = new();
 
-    public TopicChanges Topics => new(Actions, Gateway, Texts);
+    public ClusterTopicChanges Topics => new(Actions, Gateway, Texts);
 
-    public GroupChanges Groups => new(Actions, Gateway, Texts);
+    public ConsumerGroupChanges Groups => new(Actions, Gateway, Texts);
 
     public OffsetChanges Offsets => new(Actions, Gateway, Texts, Audit);
 

@@ -45,7 +45,7 @@ public sealed class MessageIndexTests : IAsyncLifetime
             Assert.InRange(place.DueAt!.Value - DateTimeOffset.UtcNow, TimeSpan.FromMinutes(110), TimeSpan.FromMinutes(121));
         }
 
-        var (ofOtherTopic, _) = await new MessageIndex(Call, "by-level", isId: false).FindAsync(await _data.Cluster.TopicAsync());
+        var (ofOtherTopic, _) = await new KeyLookup(Call, "by-level", isId: false).FindAsync(await _data.Cluster.TopicAsync());
         Assert.Empty(ofOtherTopic);
     }
 
@@ -153,7 +153,7 @@ public sealed class MessageIndexTests : IAsyncLifetime
         bool IsExpected(MessageRecord one) => storedIn is null ? TopicNames.IsSystem(one.Topic) : one.Topic == storedIn;
         await Eventually.TrueAsync($"the index has {key}", async () =>
             (await FindEverywhereAsync(key)).Exists(one => IsExpected(one) && new StoredMessage(one).Id == id));
-        var (byKey, _) = await new MessageIndex(Call, key, isId: false).FindAsync(Topic);
+        var (byKey, _) = await new KeyLookup(Call, key, isId: false).FindAsync(Topic);
         var (byId, _) = await new MessageLookup(_console.Gateway, _console.Poller).FindAsync(Topic, id, Ct);
         IReadOnlyList<MessageRecord>[] results = [byKey, byId, await FindEverywhereAsync(key), await FindEverywhereAsync(id)];
         Assert.All(results, found => Assert.Equal(id, new StoredMessage(Assert.Single(found)).Id));

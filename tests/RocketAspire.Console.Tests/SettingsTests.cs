@@ -179,8 +179,8 @@ public sealed partial class SettingsTests
         var texts = new Preferences();
         PendingChange[] changes =
         [
-            new TopicChanges(actions, gateway, texts).Delete("a"),
-            new GroupChanges(actions, gateway, texts).Create("a", new()),
+            new ClusterTopicChanges(actions, gateway, texts).Delete("a"),
+            new ConsumerGroupChanges(actions, gateway, texts).Create("a", new()),
             new OffsetChanges(actions, gateway, texts, audit).Reset("a", "b", null),
             new BrokerChanges(actions, gateway, texts).ResumeWrites("a"),
             new MessageChanges(actions, gateway, texts).Send(new RocketMQMessage("a", new byte[1]), static _ => { }),

@@ -4,8 +4,8 @@ namespace RocketAspire.Console.Changes;
 internal static class ChangeServices
 {
     public static IServiceCollection AddChanges(this IServiceCollection services) => services
-        .AddScoped<TopicChanges>()
-        .AddScoped<GroupChanges>()
+        .AddScoped<ClusterTopicChanges>()
+        .AddScoped<ConsumerGroupChanges>()
         .AddScoped<OffsetChanges>()
         .AddScoped<BrokerChanges>()
         .AddScoped<MessageChanges>()

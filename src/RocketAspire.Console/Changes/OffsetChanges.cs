@@ -25,11 +25,11 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
     /// <summary>Makes the group continue at a store time; null skips the backlog.</summary>
     public PendingChange Reset(string topic, string group, DateTimeOffset? time)
     {
-        QueueEnds? ends = null;
+        PreviewedEnds? ends = null;
         return Begin(new(time is null ? Skipped : WasReset, SubjectOf(topic, group)), async call =>
         {
             await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
-            ends ??= await QueueEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            ends ??= await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
             var change = await OffsetOps.ResetAsync(call, topic, group, time, ends).ConfigureAwait(false);
             var moves = await change.PreviewAsync().ConfigureAwait(false);
             var effect = time is null
@@ -62,8 +62,8 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
 
         bool HasRemovedOffsets(AuditEntry entry) => entry switch
         {
-            { Action: TopicChanges.Deleted, Problem: null } => entry.Subject == topic,
-            { Action: GroupChanges.Deleted, Problem: null } => entry.Subject == group,
+            { Action: ClusterTopicChanges.Deleted, Problem: null } => entry.Subject == topic,
+            { Action: ConsumerGroupChanges.Deleted, Problem: null } => entry.Subject == group,
             _ => false,
         };
     }

@@ -79,7 +79,7 @@ internal static class AllTopicsSearch
             found.Complete(e);
         }
 
-        async Task SearchOneAsync(Func<MessageIndex, Task<Limited<MessageRecord>>> search, CancellationToken stop)
+        async Task SearchOneAsync(Func<KeyLookup, Task<Limited<MessageRecord>>> search, CancellationToken stop)
         {
             // Producers make ids of 32 hexadecimal digits; those of IPv6 hosts are longer.
             bool[] kinds = text.Length < 32 ? [false] : [true, false];
@@ -87,7 +87,7 @@ internal static class AllTopicsSearch
             {
                 foreach (var isId in kinds)
                 {
-                    var matches = await search(new MessageIndex(call with { Token = stop }, text, isId)).ConfigureAwait(false);
+                    var matches = await search(new KeyLookup(call with { Token = stop }, text, isId)).ConfigureAwait(false);
                     foreach (var record in matches.Read(onCut)) await found.WriteAsync(record, stop).ConfigureAwait(false);
                 }
             }

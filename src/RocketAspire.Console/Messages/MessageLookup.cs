@@ -23,7 +23,7 @@ public sealed class MessageLookup(ClusterGateway gateway, ClusterPoller poller)
     internal Task<Limited<MessageRecord>> FindKeyAsync(RocketMQAdmin reader, string topic, string key, TimeRange range)
     {
         var call = gateway.Context with { Reader = reader };
-        var index = new MessageIndex(call, key, isId: false) { Stored = range.At(DateTimeOffset.UtcNow) };
+        var index = new KeyLookup(call, key, isId: false) { Stored = range.At(DateTimeOffset.UtcNow) };
         return index.FindAsync(topic);
     }
 

@@ -104,7 +104,7 @@ internal static class MessageOperations
 
         if (call.Get(Key) is not { } key)
             return call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
-        var index = new MessageIndex(call, key, isId: false) { Stored = (from, to), Most = Math.Max(max + 1, MessageAdmin.MostByKey) };
+        var index = new KeyLookup(call, key, isId: false) { Stored = (from, to), Most = Math.Max(max + 1, MessageAdmin.MostByKey) };
         var found = await index.FindAsync(topic);
         return found.Read(() => call.Note($"{IndexCut}, so messages may be missing; rocketmq message export --key finds all"))
             .ToAsyncEnumerable();

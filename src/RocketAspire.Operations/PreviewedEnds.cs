@@ -3,9 +3,9 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Operations;
 
 /// <summary>Where the queues of a topic ended at one moment. A reset that was previewed then skips no later message.</summary>
-internal sealed class QueueEnds(Dictionary<MessageQueue, TopicOffset> queues)
+internal sealed class PreviewedEnds(Dictionary<MessageQueue, TopicOffset> queues)
 {
-    public static async Task<QueueEnds> ReadAsync(OperationContext call, string topic) =>
+    public static async Task<PreviewedEnds> ReadAsync(OperationContext call, string topic) =>
         new((await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false)).ToDictionary());
 
     /// <summary>Moves no further than to the queue's end, and doesn't take back a group that has passed it since.</summary>

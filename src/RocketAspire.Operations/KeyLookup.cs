@@ -11,7 +11,7 @@ namespace RocketAspire.Operations;
 /// </summary>
 /// <remarks>It skips the brokers that <see cref="OperationContext.Reader"/> skips.</remarks>
 /// <param name="text">The key or id.</param>
-internal sealed class MessageIndex(OperationContext call, string text, bool isId)
+internal sealed class KeyLookup(OperationContext call, string text, bool isId)
 {
     /// <summary>Limits a search by key, except for messages that wait: these may be older than any usual range.</summary>
     public (DateTimeOffset? From, DateTimeOffset? To) Stored { get; init; }

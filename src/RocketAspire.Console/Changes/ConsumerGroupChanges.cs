@@ -6,7 +6,8 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Console.Changes;
 
 /// <summary>Creates, changes and deletes consumer groups.</summary>
-public sealed class GroupChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class ConsumerGroupChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
+    : ChangeSource(actions, gateway, texts)
 {
     public const string Deleted = "Group deleted";
 
@@ -37,7 +38,7 @@ public sealed class GroupChanges(ClusterActions actions, ClusterGateway gateway,
 
     public PendingChange Delete(string name)
     {
-        var arrivals = new Arrivals();
+        var arrivals = new NewArrivals();
         return Begin(new(Deleted, name), call => PlanDeletionAsync(call, name, arrivals));
     }
 
@@ -47,7 +48,7 @@ public sealed class GroupChanges(ClusterActions actions, ClusterGateway gateway,
             throw new OperationException(Refusals.WrongValue, L["Retry queues"], L["without one, brokers drop the messages that fail"]);
     }
 
-    private async Task<Proposal> PlanDeletionAsync(OperationContext call, string name, Arrivals arrivals)
+    private async Task<Proposal> PlanDeletionAsync(OperationContext call, string name, NewArrivals arrivals)
     {
         var change = await GroupOps.DeleteAsync(call, name, withOffsets: true).ConfigureAwait(false);
         var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);

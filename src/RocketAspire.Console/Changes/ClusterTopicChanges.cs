@@ -6,7 +6,8 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Console.Changes;
 
 /// <summary>Creates, changes and deletes topics.</summary>
-public sealed class TopicChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class ClusterTopicChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
+    : ChangeSource(actions, gateway, texts)
 {
     public const string Deleted = "Topic deleted";
 
@@ -32,11 +33,11 @@ public sealed class TopicChanges(ClusterActions actions, ClusterGateway gateway,
 
     public PendingChange Delete(string name)
     {
-        var arrivals = new Arrivals();
+        var arrivals = new NewArrivals();
         return Begin(new(Deleted, name), call => PlanDeletionAsync(call, name, arrivals));
     }
 
-    private async Task<Proposal> PlanDeletionAsync(OperationContext call, string name, Arrivals arrivals)
+    private async Task<Proposal> PlanDeletionAsync(OperationContext call, string name, NewArrivals arrivals)
     {
         var change = await TopicOps.DeleteAsync(call, name).ConfigureAwait(false);
         var settings = await TopicOps.SettingsAsync(call, name).ConfigureAwait(false);

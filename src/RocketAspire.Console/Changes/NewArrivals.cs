@@ -2,7 +2,7 @@ namespace RocketAspire.Console.Changes;
 
 /// <summary>Notices messages that arrive between the previews of one deletion.</summary>
 /// <remarks>The answer stays true, so that traffic costs one more confirmation and can't prevent the deletion.</remarks>
-internal sealed class Arrivals
+internal sealed class NewArrivals
 {
     private long? _last;
     private bool _hasGrown;
