@@ -47,7 +47,7 @@ public sealed class FailingHandlerTests
 
         await Eventually.TrueAsync("the count without the resent letter", async () => await count.ReadAsync(call) == 2);
         var page = await ShowsAsync(console, "/messages/dead?group=billing", "badge good\" title");
-        Assert.Equal(2, page.Split("resent").Length);
+        Assert.Equal(2, page.Split("badge good\" title").Length);
         Assert.Contains("InvalidOperationException: no stock", page, StringComparison.Ordinal);
         await ShowsAsync(console, "/topics/Orders", @"two\u202E");
     }
