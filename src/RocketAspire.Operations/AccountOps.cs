@@ -35,9 +35,12 @@ internal static class AccountOps
         OperationContext call, string name, bool isNew, Func<AclAccountInfo?, CreateAccessConfigRequestHeader> edit, bool mayReplace = true)
     {
         var lists = await FromNodesAsync(call, broker => call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false);
-        var before = lists.SelectMany(static list => list?.Accounts ?? []).FirstOrDefault(one => one.AccessKey == name);
+        var copies = lists.SelectMany(static list => list?.Accounts ?? []).Where(one => one.AccessKey == name).ToList();
+        var before = copies.FirstOrDefault();
         var account = edit(before);
         AccountRules.Check(account);
+        // The first copy may be that of a node that has missed a revocation.
+        if (copies.DistinctBy(AccountRules.RightsOf).Count() > 1) call.NoteThat(Notes.AccountDiffers, name, AccountRules.RightsOf(account));
         var exists = before is not null ? true : lists.Contains(null) ? await ExistsAsync(call, name).ConfigureAwait(false) : false;
         // Brokers would overwrite an existing account, and create a missing one.
         if (isNew && exists == true) throw new OperationException(Refusals.AccountExists, name);

@@ -33,6 +33,22 @@ internal static class AccountRules
     /// <summary>Writes permissions of ACL 1.0. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
     public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
 
+    /// <summary>Accounts with the same rights have the same text.</summary>
+    public static string RightsOf(AclAccountInfo account) =>
+        $"{(account.Admin ? "admin" : "user")}, topics {account.DefaultTopicPerm ?? "DENY"} {Sorted(account.TopicPerms)}, "
+        + $"groups {account.DefaultGroupPerm ?? "DENY"} {Sorted(account.GroupPerms)}"
+        + (string.IsNullOrEmpty(account.WhiteRemoteAddress) ? "" : $", without a signature from {account.WhiteRemoteAddress}");
+
+    public static string RightsOf(CreateAccessConfigRequestHeader account) => RightsOf(new AclAccountInfo(account.AccessKey)
+    {
+        Admin = account.Admin,
+        DefaultTopicPerm = account.DefaultTopicPerm,
+        DefaultGroupPerm = account.DefaultGroupPerm,
+        TopicPerms = PermissionsIn(account.TopicPerms),
+        GroupPerms = PermissionsIn(account.GroupPerms),
+        WhiteRemoteAddress = account.WhiteRemoteAddress,
+    });
+
     public static string[] PermissionsIn(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     /// <exception cref="OperationException">Brokers with ACL 2.0 would refuse the policy.</exception>
@@ -82,6 +98,8 @@ internal static class AccountRules
     /// <summary>Brokers read the type in any case, and the name exactly.</summary>
     public static bool IsSameResource(string? one, string? other) =>
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase) && one?.Split(':', 2)[^1] == other?.Split(':', 2)[^1];
+
+    private static string Sorted(IEnumerable<string> permissions) => $"[{string.Join(' ', permissions.Order(StringComparer.Ordinal))}]";
 
     private static bool IsSource(string text)
     {

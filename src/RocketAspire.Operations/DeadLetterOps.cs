@@ -44,9 +44,10 @@ internal static class DeadLetterOps
     }
 
     /// <summary>The groups beside <paramref name="group"/> that receive its dead letters if these go through their topics.</summary>
-    public static async Task<List<string>> OtherGroupsAsync(OperationContext call, string group)
+    public static async Task<List<string>> OtherGroupsAsync(OperationContext call, string group, bool withResent = false)
     {
         var queues = await QueuesAsync(call, group).ConfigureAwait(false);
+        if (withResent) queues = queues.ConvertAll(static queue => queue with { Next = 0 });
         var topics = await OldestFirstAsync(call, group, queues).Select(static one => new StoredMessage(one.Record).OriginalTopic)
             .ToHashSetAsync(cancellationToken: call.Token).ConfigureAwait(false);
         return await OtherGroupsAsync(call, group, topics).ConfigureAwait(false);
@@ -91,10 +92,12 @@ internal static class DeadLetterOps
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
     /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
     /// <param name="afterEach">Receives each letter that is not left out, and whether this call or an earlier one has sent it.</param>
+    /// <param name="wasResent">What the caller knows of a letter beyond the brokers' index; null: a copy may or may not exist.</param>
     /// <returns>How many were resent, and how many were left out because brokers refuse them, or their topic or original is
     /// gone.</returns>
     public static async Task<(int Resent, int LeftOut)> ResendAsync(
-        OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null, Action<StoredMessage, bool>? afterEach = null)
+        OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null, Action<StoredMessage, bool>? afterEach = null,
+        Func<StoredMessage, bool?>? wasResent = null)
     {
         var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
@@ -108,7 +111,8 @@ internal static class DeadLetterOps
             {
                 if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
                 var (letter, queue) = (new StoredMessage(record), (master, record.QueueId));
-                if (!await copies.HasAsync(letter).ConfigureAwait(false))
+                var known = wasResent is null ? false : wasResent(letter);
+                if (known == false && !await copies.HasAsync(letter).ConfigureAwait(false))
                 {
                     var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival, copies.Routes))
                         .ConfigureAwait(false);
@@ -119,7 +123,7 @@ internal static class DeadLetterOps
                 else
                 {
                     afterEach?.Invoke(letter, false);
-                    if (await copies.MayBeUnconfirmedAsync().ConfigureAwait(false)) gaps.Add(queue);
+                    if (known is null || await copies.MayBeUnconfirmedAsync().ConfigureAwait(false)) gaps.Add(queue);
                 }
 
                 // The offset stays before a letter that is left out or whose copy may get lost, so that a later call finds it again.

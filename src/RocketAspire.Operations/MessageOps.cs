@@ -63,6 +63,7 @@ internal static class MessageOps
     public static async Task<PlannedChange<IEnumerable<(string Group, TrackState? State)>, SendResult>> ResendAsync(
         OperationContext call, StoredMessage message, string? group)
     {
+        if (message.WaitsFor is not null) await CheckPlaceAsync(call, message).ConfigureAwait(false);
         var isOwn = message.DeadLetterGroup is { } owner && (group ?? owner) == owner;
         var wasResent = isOwn && await new ResentCopies(call).HasAsync(message).ConfigureAwait(false);
         if (wasResent) call.NoteThat(Notes.ResentBefore, message.Id);
@@ -117,6 +118,21 @@ internal static class MessageOps
         return new(
             () => Task.FromResult<ConsumerConnections?>(clients),
             () => call.Admin.Messages.ConsumeDirectlyAsync(message, group, client, call.Token));
+    }
+
+    /// <exception cref="OperationException">A copy would reach consumers although the producer may roll back, or has done so.</exception>
+    private static async Task CheckPlaceAsync(OperationContext call, StoredMessage message)
+    {
+        var note = (await MessagePlaces.ReadAsync(call, message).ConfigureAwait(false)).Kind switch
+        {
+            PlaceKind.Delayed => Notes.StillWaits,
+            PlaceKind.Recalled => Notes.WasRecalled,
+            PlaceKind.GivenUp => Notes.NeverCommitted,
+            PlaceKind.Undecided or PlaceKind.RolledBack or PlaceKind.Unknown =>
+                throw new OperationException(Refusals.NotCommitted, message.Id),
+            _ => null,
+        };
+        if (note is not null) call.NoteThat(note, message.Id);
     }
 
     /// <summary>Returns the queues by broker name, then by id. Producers of all languages number them in this order.</summary>

@@ -16,6 +16,7 @@ internal sealed class MessagePlaces(OperationContext call, string address)
 
     private readonly BrokerReader _broker = new(call, address);
     private Task<Predicate<IReadOnlyList<MessageRecord>>>? _openTest;
+    private bool _wasRefused;
 
     /// <summary>Asks the broker that now serves the message's group.</summary>
     public static async Task<MessagePlace> ReadAsync(OperationContext call, StoredMessage message)
@@ -97,7 +98,7 @@ internal sealed class MessagePlaces(OperationContext call, string address)
         }
 
         // The commit may have come during these requests.
-        return await DeliveredAsync(message).ConfigureAwait(false) ?? new(PlaceKind.RolledBack);
+        return await DeliveredAsync(message).ConfigureAwait(false) ?? new(_wasRefused ? PlaceKind.Unknown : PlaceKind.RolledBack);
     }
 
     private async Task<TimeSpan?> DelayOfQueueAsync(int queueId)
@@ -123,6 +124,7 @@ internal sealed class MessagePlaces(OperationContext call, string address)
         catch (RocketMQResponseException)
         {
             // The account may not search this topic.
+            _wasRefused = true;
             return [];
         }
     }

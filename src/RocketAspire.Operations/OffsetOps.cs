@@ -24,13 +24,14 @@ internal static class OffsetOps
         var route = await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
         var (isLite, isOnline) = await CheckResetAsync(call, topic, group, route).ConfigureAwait(false);
         ends ??= await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
+        if (isOnline && !isLite) await NoteInexactAsync(call, route, group, time, ends).ConfigureAwait(false);
         return new(MovesAsync, ApplyAsync);
 
         async Task<IReadOnlyList<OffsetMove>> MovesAsync()
         {
             var backlog = await BacklogAsync(call, group, topic).ConfigureAwait(false);
             var moves = await FewAtATime.SelectAsync(backlog, SearchAsync, call.Token).ConfigureAwait(false);
-            return isLite ? moves : [.. moves.Select(ends.Limit)];
+            return [.. moves.Select(ends.Limit)];
         }
 
         async Task<OffsetMove> SearchAsync(OffsetMove move) => time is not { } at ? move : move with
@@ -53,6 +54,8 @@ internal static class OffsetOps
             }).ConfigureAwait(false);
             var made = moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) }).ToList();
             await ConfirmAsync(call, group, made, isOnline).ConfigureAwait(false);
+            if (time is null && moves.Zip(made).Sum(static one => Math.Max(0, one.First.To - one.Second.To)) is > 0 and var left)
+                call.NoteThat(Notes.NotAllSkipped, group, $"{left}");
             return offsets.Count > 0 ? offsets : throw new OperationException(Refusals.NoOffsets, group);
         }
 
@@ -61,17 +64,16 @@ internal static class OffsetOps
             var reset = new OffsetReset(call.Admin.Calls, topic, group, time, maySkip: true);
             // A time before the last message means the same offsets, whatever has arrived since.
             if (time < ends.After(broker)) return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
+            var now = await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            var hasGrown = now.Total(broker) > ends.Total(broker);
             var setsQueues = await ResetsSingleQueuesAsync(call, master).ConfigureAwait(false);
-            if (!isLite && (setsQueues || !isOnline))
-            {
-                foreach (var (queue, _, offset) in moves)
-                    await reset.SetAsync(master, queue, offset, asksBroker: setsQueues, call.Token).ConfigureAwait(false);
-                return reset.Offsets;
-            }
+            // A Java client pauses for 10 seconds with each request that reaches it, so it gets one for all queues where that is exact.
+            var tellsClients = isOnline && !await ResetsInBrokerAsync(call, master).ConfigureAwait(false);
+            if (!isLite && (!tellsClients || (setsQueues && hasGrown)))
+                return await SetEachAsync(call, master, reset, moves, setsQueues, isOnline).ConfigureAwait(false);
 
             // Only a time is left to spare newer messages. Brokers of 4.9 then take the nearest message, which may be the last old one.
-            var now = await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
-            if (now.Total(broker) > ends.Total(broker)) reset = new(call.Admin.Calls, topic, group, ends.After(broker), maySkip: true);
+            if (hasGrown) reset = new(call.Admin.Calls, topic, group, ends.After(broker), maySkip: true);
             return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
         }
     }
@@ -185,6 +187,31 @@ internal static class OffsetOps
         }
 
         return (isLite, isOnline);
+    }
+
+    private static async Task NoteInexactAsync(
+        OperationContext call, TopicRouteData route, string group, DateTimeOffset? time, PreviewedEnds ends)
+    {
+        var brokers = route.QueueDatas.Select(static one => one.BrokerName);
+        foreach (var broker in brokers.Where(name => time is null || time >= ends.After(name)))
+        {
+            if (await ResetsSingleQueuesAsync(call, Lookup.MasterOf(route, broker)).ConfigureAwait(false)) continue;
+            call.NoteThat(Notes.SkipsByTime, broker, group);
+            return;
+        }
+    }
+
+    private static async Task<IReadOnlyDictionary<MessageQueue, long>> SetEachAsync(
+        OperationContext call, string master, OffsetReset reset, List<OffsetMove> moves, bool asksBroker, bool isOnline)
+    {
+        foreach (var (queue, from, to) in moves)
+        {
+            // A client may have gone on already, and the same offset would send it back.
+            if (isOnline && from == to) reset.Offsets[queue] = to;
+            else await reset.SetAsync(master, queue, to, asksBroker, call.Token).ConfigureAwait(false);
+        }
+
+        return reset.Offsets;
     }
 
     private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(

@@ -85,5 +85,6 @@ internal static class Refusals
     public const string NotWritable = "no broker accepts messages of topic {0}";
     public const string MayBeStored = "{1}, and may have stored the message of topic {0}";
     public const string NotAcknowledged = "{1} didn't acknowledge a message of topic {0} ({2}); it may still be delivered, or be lost";
+    public const string NotCommitted = "message {0} belongs to a transaction; only its commit may deliver it";
     public const string DamagedBody = "no copy of message {0} was sent: {1}";
 }

@@ -11,9 +11,8 @@ internal sealed class PreviewedEnds(Dictionary<MessageQueue, TopicOffset> queues
     /// <summary>Moves no further than to the queue's end, and doesn't take back a group that has passed it since.</summary>
     public OffsetMove Limit(OffsetMove move)
     {
-        // Brokers of 4.9 list only write queues, and the others get no messages.
-        if (!queues.TryGetValue(move.Queue, out var end)) return move;
-        return move with { To = Math.Min(move.To, Math.Max(end.MaxOffset, move.From)) };
+        var end = queues.GetValueOrDefault(move.Queue)?.MaxOffset ?? 0;
+        return move with { To = Math.Min(move.To, Math.Max(end, move.From)) };
     }
 
     /// <summary>The first moment after the last message of a broker, by its own clock.</summary>

@@ -1,7 +1,7 @@
-using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -34,7 +34,7 @@ public sealed class AccountChangeTests : IDisposable
         Assert.Contains("Someone has changed", await late.StopAsync(), StringComparison.Ordinal);
         await late.SaveAsync();
 
-        Assert.Equal("user, topics DENY [], groups DENY [billing=SUB mail=SUB]", AuditText.Describe(await ReadAsync()));
+        Assert.Equal("user, topics DENY [], groups DENY [billing=SUB mail=SUB]", AccountRules.RightsOf(await ReadAsync()));
 
         async Task<AclAccountInfo> ReadAsync() =>
             (await console.Gateway.Admin.Acl.GetAsync(cluster.Address(), Ct))!.Accounts
@@ -59,6 +59,21 @@ public sealed class AccountChangeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_change_tells_of_the_permission_that_only_one_broker_still_has()
+    {
+        await using var cluster = await StartAsync("", "broker-a", "broker-b");
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers, account: Owner);
+        await console.Accounts.Create(Shop, Secret).SaveAsync();
+        var revoked = new CreateAccessConfigRequestHeader { AccessKey = Shop.AccessKey, SecretKey = Secret, TopicPerms = "orders=DENY" };
+        await console.Gateway.Admin.Calls.DemandAsync(
+            cluster.Address("broker-b"), RequestCode.UpdateAndCreateAclConfig, revoked.ToExtFields(), Ct);
+
+        var warning = await console.Accounts.Update(Shop, Shop with { GroupPerms = [] }, Secret).StopAsync();
+
+        Assert.Contains("differs between the nodes", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_new_secret_of_the_consoles_account_warns_first()
     {
         await using var cluster = await StartAsync("");
@@ -70,11 +85,11 @@ public sealed class AccountChangeTests : IDisposable
         Assert.Contains("refuse the console too", warning, StringComparison.Ordinal);
     }
 
-    private async Task<EmbeddedCluster> StartAsync(string settings)
+    private async Task<EmbeddedCluster> StartAsync(string settings, params string[] brokers)
     {
         Directory.CreateDirectory(_home["conf"]);
         var accounts = $"accounts:\n  - accessKey: {Owner.AccessKey}\n    secretKey: {Owner.SecretKey}\n    admin: true\n";
         await File.WriteAllTextAsync(Path.Combine(_home["conf"], "plain_acl.yml"), accounts, Ct);
-        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}\n{settings}", "broker-a");
+        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}\n{settings}", brokers);
     }
 }

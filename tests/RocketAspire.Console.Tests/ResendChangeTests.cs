@@ -20,7 +20,7 @@ public sealed class ResendChangeTests
 
         var preview = await console.Resends.Resend(record, ResendTarget.Topic, again: true).PreviewAsync();
 
-        Assert.Contains("get the message twice", Assert.Single(preview.Warnings), StringComparison.Ordinal);
+        Assert.Contains("get it twice", Assert.Single(preview.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -47,7 +47,7 @@ public sealed class SkipTests
             cluster.Consumer(topic, Group), static (_, _) => new ValueTask<ConsumeResult>(ConsumeResult.Success), Ct);
         await Eventually.TrueAsync("the client", async () => await cluster.Admin.Groups.GetConnectionsAsync(Group, Ct) is not null);
         var skip = console.Offsets.Reset(topic, Group, null);
-        await skip.PreviewAsync();
+        Assert.Equal(settings.Length == 0 ? 0 : 1, (await skip.PreviewAsync()).Warnings.Count);
         await console.SendAsync(topic, 20);
 
         await skip.SaveAsync();
@@ -99,6 +99,33 @@ public sealed class SkipTests
         Assert.Equal(
             ["Change of offsets undone", "Offsets reset", "Backlog skipped"],
             console.Audit.Entries.Take(3).Select(static one => one.Action));
+    }
+
+    [Fact]
+    public async Task An_undo_needs_all_brokers_of_the_topic()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers);
+        var topic = await BacklogAsync(cluster, console, 12);
+        await console.Offsets.Reset(topic, Group, null).ConfirmAsync();
+        await cluster.StopBrokerAsync("broker-b");
+        await Eventually.TrueAsync("broker-b's end", async () => (await cluster.Admin.GetRouteAsync(topic, Ct))?.QueueDatas.Count == 1);
+
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(console.Offsets.Undo(topic, Group).ConfirmAsync);
+
+        Assert.NotNull(console.Offsets.LastChange(topic, Group));
+    }
+
+    [Fact]
+    public async Task A_time_before_1970_means_the_beginning()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("useServerSideResetOffset=true", "broker-a");
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers);
+        var topic = await BacklogAsync(cluster, console, 12);
+
+        await console.Offsets.Reset(topic, Group, DateTimeOffset.UnixEpoch.AddHours(-8)).ConfirmAsync();
+
+        Assert.Equal(12, (await cluster.Admin.Groups.GetProgressAsync(Group, topic, Ct)).Backlog);
     }
 
     [Fact]

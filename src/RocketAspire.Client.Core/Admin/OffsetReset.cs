@@ -10,8 +10,9 @@ namespace RocketAspire.Client.Admin;
 /// <summary>One reset of a group's offsets in a topic, to a point in time or (null) to the ends of the queues.</summary>
 internal sealed class OffsetReset(AdminCalls calls, string topic, string group, DateTimeOffset? time, bool maySkip)
 {
-    // Unix milliseconds; -1 selects the end of each queue.
-    private readonly ResetOffsetRequestHeader _header = new(topic, group, time?.ToUnixTimeMilliseconds() ?? -1, maySkip);
+    // Unix milliseconds; a negative number selects the end of each queue, so a time before 1970 must not become one.
+    private readonly ResetOffsetRequestHeader _header =
+        new(topic, group, time is { } at ? Math.Max(0, at.ToUnixTimeMilliseconds()) : -1, maySkip);
 
     /// <summary>The new offset of each queue so far.</summary>
     public Dictionary<WireQueue, long> Offsets { get; } = [];
@@ -86,10 +87,10 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
         foreach (var (queue, place) in table.Queues.Where(pair => pair.Key.Topic == topic))
         {
             var target = place.BrokerOffset;
-            if (time is { } at)
+            if (time is not null)
             {
                 const int Search = RequestCode.SearchOffsetByTimestamp;
-                var fields = new SearchOffsetRequestHeader(topic, queue.QueueId, at.ToUnixTimeMilliseconds()).ToExtFields();
+                var fields = new SearchOffsetRequestHeader(topic, queue.QueueId, _header.Timestamp).ToExtFields();
                 var found = await calls.DemandAsync(address, Search, fields, cancellationToken).ConfigureAwait(false);
                 target = AdminCalls.Offset(address, Search, found);
             }

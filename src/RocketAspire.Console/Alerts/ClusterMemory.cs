@@ -19,14 +19,16 @@ public sealed class ClusterMemory
 
     public List<OpenProblem> Problems { get; set; } = [];
 
-    /// <summary>The name servers at which brokers were last seen, each with the selected cluster; null when unknown.</summary>
+    /// <summary>The name servers and brokers that were last seen, each with the selected cluster; null when unknown.</summary>
     public List<string>? Origin { get; set; }
 
     /// <summary>Notes where a snapshot comes from.</summary>
     /// <returns>False when it is of another cluster, because users have given the name other addresses.</returns>
     internal bool Follows(ClusterSnapshot now)
     {
-        var origin = now.NameServers.Select(server => $"{server.Address}/{now.SelectedCluster}").ToList();
+        var brokers = now.Nodes.Where(static node => node.Answers).Select(static node => node.Address);
+        var origin = now.NameServers.Select(static server => server.Address).Concat(brokers)
+            .Select(address => $"{address}/{now.SelectedCluster}").ToList();
         if (origin.Count > 0 && Origin is not null && !Origin.Intersect(origin).Any()) return false;
         if (now.Groups.Count > 0) Origin = origin;
         return true;

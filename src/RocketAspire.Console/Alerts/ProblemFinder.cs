@@ -27,7 +27,9 @@ internal sealed class ProblemFinder(ClusterMemory memory)
     /// <summary>Whether a snapshot tells the end of a problem: a lost broker takes its disk out of sight, a master its backlog.</summary>
     public bool Knows(Problem problem, ClusterSnapshot now) => now.Problem is null && problem.Kind switch
     {
-        ProblemKind.LostNode => true,
+        // While a group has no master, one of its lost brokers counts as that problem.
+        ProblemKind.LostNode => !now.Groups.Any(group => group.Name == problem.Group && group.Master is null)
+            || now.Nodes.Any(node => node.Name == problem.Subject && node.Answers),
         ProblemKind.Disk => SeesDisk(problem, now),
         ProblemKind.DeadLetters => IsWhole && now.DeadLetters is not null,
         _ => SeesBacklog(problem.Subject, now),

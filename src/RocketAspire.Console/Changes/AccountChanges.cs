@@ -30,7 +30,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         async Task<Proposal> PlanAsync(bool mayReplace) =>
             new(await AccountOps.SaveAccountAsync(call, account.AccessKey, isNew: true, _ => request, mayReplace).ConfigureAwait(false))
             {
-                After = AuditText.Describe(account),
+                After = AccountRules.RightsOf(account),
             };
     });
 
@@ -53,11 +53,11 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         var locksOut = AccountOps.IsOwn(call, wanted.AccessKey) && !keepsAccess;
         var proposal = new Proposal(change)
         {
-            After = AuditText.Describe(result),
+            After = AccountRules.RightsOf(result),
             Warnings = locksOut ? [OwnWarning] : [],
             NameToType = locksOut ? wanted.AccessKey : null,
         };
-        if (now is not null) return OfForm(proposal with { Before = AuditText.Describe(now) }, AuditText.Describe(opened));
+        if (now is not null) return OfForm(proposal with { Before = AccountRules.RightsOf(now) }, AccountRules.RightsOf(opened));
         var replaces = L["The brokers don't show the account's settings, so those of this form replace all of them."];
         return proposal with { Lines = [$"{L["New value"]}: {proposal.After}"], Warnings = [replaces, .. proposal.Warnings] };
     }

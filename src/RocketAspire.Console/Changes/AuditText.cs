@@ -32,12 +32,6 @@ internal static class AuditText
         .. Pairs(group.Attributes),
     ]);
 
-    public static string Describe(AclAccountInfo account) => Join(
-        account.Admin ? "admin" : "user",
-        $"topics {account.DefaultTopicPerm ?? "DENY"} {List(account.TopicPerms)}",
-        $"groups {account.DefaultGroupPerm ?? "DENY"} {List(account.GroupPerms)}",
-        string.IsNullOrEmpty(account.WhiteRemoteAddress) ? null : $"without a signature from {account.WhiteRemoteAddress}");
-
     public static string Describe(UserRow user) => Join(
         user.IsSuper ? "super" : "normal",
         user.IsDisabled ? "disabled" : null,

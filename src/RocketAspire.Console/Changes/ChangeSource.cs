@@ -15,14 +15,19 @@ public abstract class ChangeSource(ClusterActions actions, ClusterGateway gatewa
     /// <summary>Begins a change that reaches all brokers, unless they belong to several clusters.</summary>
     private protected PendingChange Begin(Change change, Func<OperationContext, Task<Proposal>> plan) => BeginOnOne(change, async call =>
     {
-        if (actions.MixesClusters) throw new OperationException(L["the name servers belong to different clusters; correct them on Ops"]);
         await Lookup.ClusterAsync(call, isNeeded: true).ConfigureAwait(false);
         return await plan(call).ConfigureAwait(false);
     });
 
     /// <summary>Begins a change that reaches only one broker.</summary>
-    private protected PendingChange BeginOnOne(Change change, Func<OperationContext, Task<Proposal>> plan) =>
-        new(actions, gateway, change, plan) { Translate = text => L[text] };
+    private protected PendingChange BeginOnOne(Change change, Func<OperationContext, Task<Proposal>> plan)
+    {
+        return new(actions, gateway, change, PlanAsync) { Translate = text => L[text] };
+
+        Task<Proposal> PlanAsync(OperationContext call) => actions.MixesClusters
+            ? throw new OperationException(L["the name servers belong to different clusters; correct them on Ops"])
+            : plan(call);
+    }
 
     /// <summary>Returns the preview of a form, which warns when another user has saved first.</summary>
     /// <param name="opened">The description of the settings when the form was opened.</param>

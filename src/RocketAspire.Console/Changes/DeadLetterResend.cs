@@ -23,7 +23,7 @@ public sealed class DeadLetterResend(
 
     /// <summary>Resends all letters that no program has resent, in the same way as the tool.</summary>
     public PendingChange All(string group, ResendTarget target) => BeginJob(
-        group, target, (call, work, countSent) => ResendAllAsync(call, group, target, work, countSent), async call =>
+        group, target, again: false, (call, work, countSent) => ResendAllAsync(call, group, target, work, countSent), async call =>
         {
             var open = await DeadLetterOps.PreviewAsync(call, group, target == ResendTarget.Topic).ConfigureAwait(false);
             return Count(L["All dead letters that are still open are resent as new messages. The dead letters stay. Open:"], new(open));
@@ -35,11 +35,11 @@ public sealed class DeadLetterResend(
     public PendingChange Some(
         string group, string effect, Func<BackgroundWork, IAsyncEnumerable<MessageRecord>> read, ResendTarget target, bool again) =>
         BeginJob(
-            group, target, (call, work, countSent) => ResendEachAsync(call, read(work), target, again, work, countSent),
+            group, target, again, (call, work, countSent) => ResendEachAsync(call, read(work), target, again, work, countSent),
             _ => Task.FromResult(effect));
 
     private PendingChange BeginJob(
-        string group, ResendTarget target, Func<OperationContext, BackgroundWork, Action, Task> resend,
+        string group, ResendTarget target, bool again, Func<OperationContext, BackgroundWork, Action, Task> resend,
         Func<OperationContext, Task<string>> describe)
     {
         var change = new Change("Messages sent again", TopicNames.Dlq(group));
@@ -48,7 +48,7 @@ public sealed class DeadLetterResend(
         return BeginOnOne(change, async call =>
         {
             if (Jobs.Any(job => job.Change.Subject == change.Subject && job.Work.IsRunning)) throw new OperationException(IsRunning);
-            others ??= await DeadLetterOps.OtherGroupsAsync(call, group).ConfigureAwait(false);
+            others ??= await DeadLetterOps.OtherGroupsAsync(call, group, withResent: again).ConfigureAwait(false);
             return new(new PlannedChange(() => Start(call)))
             {
                 Lines = [await describe(call).ConfigureAwait(false)],
@@ -72,7 +72,15 @@ public sealed class DeadLetterResend(
         await MessageLookup.NoteGapsAsync(call, TopicNames.Dlq(group), work).ConfigureAwait(false);
         var queues = await DeadLetterOps.QueuesAsync(call, group).ConfigureAwait(false);
         var total = queues.Sum(static queue => queue.End - queue.Next);
-        await DeadLetterOps.ResendAsync(call, group, target == ResendTarget.Topic, BeforeEachAsync, AfterEach).ConfigureAwait(false);
+        await DeadLetterOps.ResendAsync(call, group, target == ResendTarget.Topic, BeforeEachAsync, AfterEach, WasResent)
+            .ConfigureAwait(false);
+
+        bool? WasResent(StoredMessage letter) => resent.Find(ResentMessages.KeyOf(letter.Record))?.State switch
+        {
+            null => false,
+            ResentState.Sent => true,
+            _ => null,
+        };
 
         // The job ends between two letters, so that each copy is counted and marked.
         Task BeforeEachAsync()

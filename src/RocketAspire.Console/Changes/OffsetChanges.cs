@@ -73,10 +73,13 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
     {
         var last = LastChange(topic, group)
             ?? throw new OperationException(Refusals.WrongValue, SubjectOf(topic, group), L["no change is left to undo"]);
-        var queues = await OffsetOps.BacklogAsync(call, group, topic).ConfigureAwait(false);
-        // The topic may have lost queues since.
-        var former = OffsetText.Read(topic, last.Before).IntersectBy(queues.Select(static one => one.Queue), static one => one.Key);
-        var change = await OffsetOps.SetAsync(call, topic, group, former.ToDictionary(), movesClients: true).ConfigureAwait(false);
+        await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
+        var former = OffsetText.Read(topic, last.Before);
+        // The topic may have lost queues since, and a queue its oldest messages.
+        var offsets = (await TopicOps.QueuesAsync(call, topic).ConfigureAwait(false)).Where(one => former.ContainsKey(one.Queue))
+            .ToDictionary(static one => one.Queue, one => Math.Max(former[one.Queue], one.From));
+        if (offsets.Count == 0) throw new OperationException(Refusals.NoOffsets, group);
+        var change = await OffsetOps.SetAsync(call, topic, group, offsets, movesClients: true).ConfigureAwait(false);
         var moves = await change.PreviewAsync().ConfigureAwait(false);
         var which = $"{L.Zone.ShowNamed(last.At)} ({L[last.Action]}{(last.Problem is null ? "" : $", {L["failed"]}")})";
         var effect = $"{SubjectOf(topic, group)}. {L["The group returns to its offsets before the change of"]} {which}.";

@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
 using RocketAspire.Console.Text;
@@ -34,7 +33,6 @@ public sealed class ResendChanges(
         return BeginOnOne(new("Message sent", group is null ? message.OriginalTopic : TopicNames.Retry(group)), async call =>
         {
             if (!again && await resent.HasAsync(call, record).ConfigureAwait(false)) throw new OperationException(WasResent);
-            var warning = await WarningOfPlaceAsync(call, message).ConfigureAwait(false);
             var change = await MessageOps.ResendAsync(call, message, group).ConfigureAwait(false);
             var groups = (await change.PreviewAsync().ConfigureAwait(false)).Select(static one => one.Group);
             var receivers = string.Join(", ", groups.Order(StringComparer.Ordinal));
@@ -42,11 +40,10 @@ public sealed class ResendChanges(
                 ? L["The same body, keys and properties are sent to the topic as a new message. Consumers get it again."]
                 : L["The console sends a copy of the dead letter as a new message. The dead letter stays."];
             var last = resent.Find(key);
-            var repetition = last is null ? null : L["This console has resent this message before."];
             return new(SendAsync)
             {
                 Lines = [effect, receivers.Length == 0 ? L["No group has consumed this topic."] : $"{L["Groups"]}: {receivers}"],
-                Warnings = [.. new[] { warning, repetition }.OfType<string>()],
+                Warnings = last is null ? [] : [L["This console has resent this message before."]],
                 NameToType = message.DeadLetterGroup ?? message.OriginalTopic,
                 Basis = $"{receivers} {last?.At:O}",
             };
@@ -90,19 +87,4 @@ public sealed class ResendChanges(
     /// <summary>The only group that gets the copy; null for all groups of the topic.</summary>
     internal static string? GroupOf(StoredMessage message, ResendTarget target) =>
         target == ResendTarget.Group ? message.DeadLetterGroup : null;
-
-    /// <exception cref="RocketMQException">A copy would reach consumers although the transaction isn't committed.</exception>
-    private async Task<string?> WarningOfPlaceAsync(OperationContext call, StoredMessage message)
-    {
-        if (message.WaitsFor is null) return null;
-        return (await MessagePlaces.ReadAsync(call, message).ConfigureAwait(false)).Kind switch
-        {
-            PlaceKind.Delayed => L["The original still waits for its time, so consumers get the message twice."],
-            PlaceKind.Recalled => L["Its producer has recalled it."],
-            PlaceKind.GivenUp => L["Its transaction was never committed, and consumers get the copy anyway."],
-            PlaceKind.Undecided or PlaceKind.RolledBack or PlaceKind.Unknown =>
-                throw new OperationException(L["The message belongs to a transaction, and only its commit may deliver it."]),
-            _ => null,
-        };
-    }
 }

@@ -44,7 +44,10 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
             After = AuditText.Describe(edit.ApplyTo(now)) + (edit.Password is null ? "" : ", with a new password"),
             Warnings = warnings,
         };
-        return OfForm(proposal, AuditText.Describe(opened));
+        if (!aligns) return OfForm(proposal, AuditText.Describe(opened));
+        var byNode = brokers.SelectMany(static one => BrokerUsers.Rows([one])).Where(one => one.Name == now.Name);
+        var before = AuditText.ByBroker(byNode.ToDictionary(static one => one.On[0]), AuditText.Describe);
+        return OfForm(proposal with { Before = before }, before);
     }
 
     private static Task<IReadOnlyList<BrokerUsers>> ReadAsync(OperationContext call) =>

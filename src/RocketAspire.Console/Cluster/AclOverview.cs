@@ -53,7 +53,7 @@ public sealed record AclOverview(IReadOnlyList<BrokerAcl> Brokers, IReadOnlyList
                     .Select(group => new AclAccountRow(
                         group.First().Account,
                         [.. group.Select(static pair => pair.Address)],
-                        group.Count() < listed.Count || group.Select(static pair => Text(pair.Account)).Distinct().Count() > 1
+                        group.Count() < listed.Count || group.DistinctBy(static pair => AccountRules.RightsOf(pair.Account)).Count() > 1
                     )),
             ];
         }
@@ -103,8 +103,4 @@ public sealed record AclOverview(IReadOnlyList<BrokerAcl> Brokers, IReadOnlyList
             return new(node, AclState.Unknown, null, e);
         }
     }
-
-    /// <summary>Returns a text for comparison, because records compare lists by reference.</summary>
-    private static string Text(AclAccountInfo account) =>
-        $"{account.Admin} {account.WhiteRemoteAddress} {account.DefaultTopicPerm} {account.DefaultGroupPerm} {string.Join(',', account.TopicPerms.Order())} {string.Join(',', account.GroupPerms.Order())}";
 }
