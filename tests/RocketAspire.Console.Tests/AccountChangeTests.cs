@@ -3,6 +3,7 @@ using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -61,12 +62,14 @@ public sealed class AccountChangeTests : IDisposable
     [Fact]
     public async Task A_change_tells_of_the_permission_that_only_one_broker_still_has()
     {
-        await using var cluster = await StartAsync("", "broker-a", "broker-b");
-        await using var console = await ConsoleServices.StartAsync(cluster.NameServers, account: Owner);
+        var options = new RocketMQTestServerOptions { Masters = 2, Accounts = [new("someone", Secret)], AclVersion = 1 };
+        await using var server = await RocketMQTestServer.StartAsync(options, Ct);
+        var administrator = server.Admin.Calls.Connection.Options.Credentials;
+        await using var console = await ConsoleServices.StartAsync(server.ConnectionString, account: administrator);
         await console.Accounts.Create(Shop, Secret).SaveAsync();
         var revoked = new CreateAccessConfigRequestHeader { AccessKey = Shop.AccessKey, SecretKey = Secret, TopicPerms = "orders=DENY" };
         await console.Gateway.Admin.Calls.DemandAsync(
-            cluster.Address("broker-b"), RequestCode.UpdateAndCreateAclConfig, revoked.ToExtFields(), Ct);
+            server.Brokers[1].Address, RequestCode.UpdateAndCreateAclConfig, revoked.ToExtFields(), Ct);
 
         var warning = await console.Accounts.Update(Shop, Shop with { GroupPerms = [] }, Secret).StopAsync();
 
@@ -85,11 +88,11 @@ public sealed class AccountChangeTests : IDisposable
         Assert.Contains("refuse the console too", warning, StringComparison.Ordinal);
     }
 
-    private async Task<EmbeddedCluster> StartAsync(string settings, params string[] brokers)
+    private async Task<EmbeddedCluster> StartAsync(string settings)
     {
         Directory.CreateDirectory(_home["conf"]);
         var accounts = $"accounts:\n  - accessKey: {Owner.AccessKey}\n    secretKey: {Owner.SecretKey}\n    admin: true\n";
         await File.WriteAllTextAsync(Path.Combine(_home["conf"], "plain_acl.yml"), accounts, Ct);
-        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}\n{settings}", brokers);
+        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}\n{settings}");
     }
 }

@@ -11,7 +11,7 @@ public abstract class TranslatedPart : ComponentBase, IDisposable
 {
     [Inject] protected Preferences L { get; set; } = null!;
 
-    public void Dispose()
+    public virtual void Dispose()
     {
         L.Changed -= Redraw;
         GC.SuppressFinalize(this);
@@ -19,5 +19,5 @@ public abstract class TranslatedPart : ComponentBase, IDisposable
 
     protected override void OnInitialized() => L.Changed += Redraw;
 
-    private void Redraw() => _ = InvokeAsync(StateHasChanged);
+    protected void Redraw() => _ = InvokeAsync(StateHasChanged);
 }
