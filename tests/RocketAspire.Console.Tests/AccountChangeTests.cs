@@ -60,20 +60,35 @@ public sealed class AccountChangeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_change_tells_of_the_permission_that_only_one_broker_still_has()
+    public async Task Brokers_that_share_their_file_all_take_a_change()
     {
         var options = new RocketMQTestServerOptions { Masters = 2, Accounts = [new("someone", Secret)], AclVersion = 1 };
         await using var server = await RocketMQTestServer.StartAsync(options, Ct);
         var administrator = server.Admin.Calls.Connection.Options.Credentials;
         await using var console = await ConsoleServices.StartAsync(server.ConnectionString, account: administrator);
+
         await console.Accounts.Create(Shop, Secret).SaveAsync();
-        var revoked = new CreateAccessConfigRequestHeader { AccessKey = Shop.AccessKey, SecretKey = Secret, TopicPerms = "orders=DENY" };
-        await console.Gateway.Admin.Calls.DemandAsync(
-            server.Brokers[1].Address, RequestCode.UpdateAndCreateAclConfig, revoked.ToExtFields(), Ct);
 
-        var warning = await console.Accounts.Update(Shop, Shop with { GroupPerms = [] }, Secret).StopAsync();
+        Assert.Null(Assert.Single(console.Audit.Entries).Problem);
+    }
 
-        Assert.Contains("differs between the nodes", warning, StringComparison.Ordinal);
+    [Fact]
+    public async Task A_change_tells_of_the_permission_that_only_one_broker_still_has()
+    {
+        await using var first = await StartAsync("", "broker-a");
+        await using var second = await StartAsync("", "broker-b");
+        foreach (var (cluster, permission) in new[] { (first, "orders=PUB"), (second, "orders=DENY") })
+        {
+            await using var own = await ConsoleServices.StartAsync(cluster.NameServers, account: Owner);
+            await own.Accounts.Create(Shop with { TopicPerms = [permission] }, Secret).SaveAsync();
+        }
+
+        await using var both = await ConsoleServices.StartAsync($"{first.NameServers};{second.NameServers}", account: Owner);
+        List<string> notes = [];
+        var request = new CreateAccessConfigRequestHeader { AccessKey = Shop.AccessKey, SecretKey = Secret, TopicPerms = "orders=PUB" };
+        await AccountOps.SaveAccountAsync(both.Gateway.Context with { Note = notes.Add }, Shop.AccessKey, isNew: false, _ => request);
+
+        Assert.Contains("get these permissions: user, topics DENY [orders=PUB]", Assert.Single(notes), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -88,11 +103,11 @@ public sealed class AccountChangeTests : IDisposable
         Assert.Contains("refuse the console too", warning, StringComparison.Ordinal);
     }
 
-    private async Task<EmbeddedCluster> StartAsync(string settings)
+    private async Task<EmbeddedCluster> StartAsync(string settings, string broker = "broker-a")
     {
-        Directory.CreateDirectory(_home["conf"]);
+        Directory.CreateDirectory(_home[$"{broker}/conf"]);
         var accounts = $"accounts:\n  - accessKey: {Owner.AccessKey}\n    secretKey: {Owner.SecretKey}\n    admin: true\n";
-        await File.WriteAllTextAsync(Path.Combine(_home["conf"], "plain_acl.yml"), accounts, Ct);
-        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}\n{settings}");
+        await File.WriteAllTextAsync(_home[$"{broker}/conf/plain_acl.yml"], accounts, Ct);
+        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}/{broker}\n{settings}", broker);
     }
 }

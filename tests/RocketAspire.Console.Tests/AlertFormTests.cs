@@ -61,6 +61,7 @@ public sealed class AlertFormTests
     public void A_secret_goes_only_to_the_address_for_which_it_was_entered()
     {
         Assert.Null(new AlertTargetInput(Mail) { Url = "smtp://other.example.com" }.ApplyTo(Mail).Secret);
+        Assert.Throws<SettingsNotSavedException>(() => new AlertTargetInput(Mail) { Url = "smtp://other.example.com" }.ApplyTo([Mail]));
         var input = new AlertTargetInput(Mail) { Secret = "new password" };
         Assert.Throws<SettingsNotSavedException>(() => input.ApplyTo([Mail with { Url = "smtp://other.example.com" }]));
     }

@@ -51,7 +51,7 @@ public sealed class AlertSenderTests
         );
         var ended =
             AlertMessage.Of([new ProblemReport("default", Backlog, Noon, Noon.AddMinutes(5))], Rules with { Language = "zh" }, Links);
-        Assert.Contains("已恢复: 消费者组积压: billing", ended.Text, StringComparison.Ordinal);
+        Assert.Contains("已恢复: 消费组堆积: billing", ended.Text, StringComparison.Ordinal);
         Assert.Contains("2026-07-01 20:00:00 – 2026-07-01 20:05:00 (Asia/Shanghai), 5 min", ended.Text, StringComparison.Ordinal);
     }
 

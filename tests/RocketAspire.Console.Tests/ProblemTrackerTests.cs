@@ -250,7 +250,7 @@ public sealed partial class ProblemTrackerTests
         var source = string.Concat(files.Select(File.ReadAllText));
         string[] texts = [.. ProblemText().Matches(source).Select(static match => match.Groups[1].Value)];
 
-        Assert.Equal(8, texts.Length);
+        Assert.Equal(9, texts.Length);
         Assert.Equal([], texts.Where(static text => Translations.Find(text, "zh") is null));
     }
 

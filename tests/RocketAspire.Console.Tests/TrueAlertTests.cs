@@ -51,9 +51,11 @@ public sealed class TrueAlertTests
             _ => With(Master) with { Shortened = ["billing"] },
         };
 
-        Assert.Equal("", Poll(unknown));
-        Assert.True(Assert.Single(_tracker.Problems).IsUnknown);
-        Assert.Equal("-billing", Poll(With(Master)));
+        var isRefused = unknown.Nodes.Contains(refusing);
+        Assert.Equal(isRefused ? "+console" : "", Poll(unknown));
+        Assert.True(_tracker.Problems.Single(static one => one.Problem.Subject == "billing").IsUnknown);
+        Assert.Contains("-billing", Poll(With(Master)), StringComparison.Ordinal);
+        Assert.Empty(_tracker.Problems);
     }
 
     [Fact]

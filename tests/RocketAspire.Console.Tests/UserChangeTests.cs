@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
@@ -81,11 +82,14 @@ public sealed class UserChangeTests : IAsyncLifetime
     [Fact]
     public async Task An_unchanged_form_brings_a_revocation_to_the_broker_that_has_missed_it()
     {
-        await _cluster.StopBrokerAsync("broker-b");
+        await StopSecondBrokerAsync();
         var opened = await ReadAsync("shop");
         var revoked = User("shop", "Topic:Orders=Pub") with { IsDisabled = true };
-        await Assert.ThrowsAnyAsync<Exception>(_console.Users.Save(new(opened, revoked)).SaveAsync);
-        await _cluster.StartBrokerAsync("broker-b");
+        var change = _console.Users.Save(new(opened, revoked));
+        Assert.Contains("Repeat it when these are back: broker-b", await change.StopAsync(), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(change.TryApplyAsync);
+        Assert.Null(change.Preview);
+        await StartSecondBrokerAsync();
         await Eventually.TrueAsync("both brokers", async () => await ReadAsync("shop") is { On.Count: 2, Differs: true });
         var shown = await ReadAsync("shop");
 
@@ -94,6 +98,39 @@ public sealed class UserChangeTests : IAsyncLifetime
         Assert.Contains("All of them get these settings", Assert.Single(warnings), StringComparison.Ordinal);
         var now = await ReadAsync("shop");
         Assert.Equal((false, AuditText.Describe(revoked)), (now.Differs, AuditText.Describe(now)));
+    }
+
+    [Fact]
+    public async Task A_form_with_the_password_creates_the_user_on_the_broker_that_has_missed_it()
+    {
+        await StopSecondBrokerAsync();
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(
+            _console.Users.Save(new(null, User("mail", "Topic:Mail=Pub"), "the-mails-secret")).ConfirmAsync);
+        await StartSecondBrokerAsync();
+        await Eventually.TrueAsync("both brokers", async () => await ReadAsync("mail") is { Differs: true });
+        var shown = await ReadAsync("mail");
+
+        var refusal = await Assert.ThrowsAsync<OperationException>(_console.Users.Save(new(shown, shown)).PreviewAsync);
+        await _console.Users.Save(new(shown, shown, "the-mails-secret")).ConfirmAsync();
+
+        Assert.Contains("enter the password", refusal.Message, StringComparison.Ordinal);
+        Assert.True(await ReadAsync("mail") is { On.Count: 2, Differs: false, Custom.Count: 1 });
+    }
+
+    /// <summary>Reads pass over a node for a while after it has failed to answer.</summary>
+    private async Task StartSecondBrokerAsync()
+    {
+        await _cluster.StartBrokerAsync("broker-b");
+        await Eventually.TrueAsync("a poll without gaps", () => _console.Poller.Current is { IsCurrent: true, IsPartial: false });
+        await Eventually.TrueAsync("both answers", async () =>
+            await AccountOps.FromNodesAsync(_console.Gateway.Context, Task.FromResult) is [_, _]);
+    }
+
+    private async Task StopSecondBrokerAsync()
+    {
+        await _cluster.StopBrokerAsync("broker-b");
+        await Eventually.TrueAsync("the end of broker-b", async () => await _cluster.Admin.Brokers.ListAsync() is [_]);
+        await Eventually.TrueAsync("the poll that misses it", () => _console.Poller.Current.IsPartial);
     }
 
     private static UserRow User(string name, params string[] lines) =>

@@ -11,6 +11,9 @@ internal sealed class AclV1Store : IAsyncDisposable
     private readonly AclOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    /// <summary>The brokers of a test server share one file of accounts, and get each change at the same moment.</summary>
+    private static readonly Lock Saving = new();
+
     private readonly Lock _gate = new();
     private readonly ITimer _watch;
 
@@ -119,7 +122,7 @@ internal sealed class AclV1Store : IAsyncDisposable
         AclV1Yaml.PutVersion(root, AclV1Yaml.ReadVersion(root).Next(_time.GetUtcNow().ToUnixTimeMilliseconds()));
         // Checked before it is written: the next start would refuse a wrong file.
         var file = AclV1File.From(path, root);
-        Save(path, AclV1Yaml.Write(root));
+        lock (Saving) Save(path, AclV1Yaml.Write(root));
         _seen[path] = Stamp.Of(path);
         List<AclV1File> files = [.. _rules.Files.Select(old => old.Path == path ? file : old)];
         if (!files.Contains(file)) files.Add(file);

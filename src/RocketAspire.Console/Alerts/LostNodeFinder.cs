@@ -26,6 +26,18 @@ internal sealed class LostNodeFinder(ClusterMemory memory)
     public IEnumerable<Problem> FindBrokers(ClusterSnapshot now) =>
         memory.Brokers.Where(static group => group.Value > 0).SelectMany(group => FindLost(now, group.Key, group.Value));
 
+    /// <summary>One problem for all brokers that refuse the console, because a changed secret concerns all at once.</summary>
+    public static IEnumerable<Problem> FindRefusal(ClusterSnapshot now)
+    {
+        ProblemValue[] values =
+        [
+            .. now.Nodes.Where(static node => node.Health == BrokerHealth.Refusing)
+                .Select(static node => new ProblemValue("", $"{node.Name}: {node.Refusal?.Text}")),
+        ];
+        if (values.Length > 0)
+            yield return new(ProblemKind.LostNode, "console", "A broker refuses the console, which misses problems", values);
+    }
+
     /// <summary>Notes the brokers that are expected from now on.</summary>
     /// <param name="missesGroups">Whether a group that the pages no longer show is a problem, which users can then forget.</param>
     public void Remember(ClusterSnapshot now, bool missesGroups)

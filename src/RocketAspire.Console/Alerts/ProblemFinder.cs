@@ -45,7 +45,7 @@ internal sealed class ProblemFinder(ClusterMemory memory)
         var lacksMaster = lost.Exists(static problem => problem.Group is null);
         _mastersSince = lacksMaster ? null : _mastersSince ?? now.At;
         IsWhole = now.ProgressAt >= _mastersSince && !now.IsPartial;
-        if (rules.LostNodes) problems.AddRange(lost);
+        if (rules.LostNodes) problems.AddRange([.. lost, .. LostNodeFinder.FindRefusal(now)]);
         if (rules.DiskPercent > 0) problems.AddRange(now.Groups.Select(group => FindFullDisk(group, rules)).OfType<Problem>());
         FindBacklog(now, rules, problems);
         FindDeadLetters(now, rules, problems);

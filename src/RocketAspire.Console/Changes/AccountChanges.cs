@@ -14,7 +14,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
     private const string Saved = "Account saved";
     private const string AddressesChanged = "Addresses without an account changed";
 
-    public PendingChange Create(AclAccountInfo account, string secret) => Begin(new(Saved, account.AccessKey), async call =>
+    public PendingChange Create(AclAccountInfo account, string secret) => BeginAccess(new(Saved, account.AccessKey), async call =>
     {
         var request = RequestOf(account, secret);
         try
@@ -37,7 +37,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
     /// <param name="opened">The account when the form was opened.</param>
     /// <param name="secret">Brokers need it with each change.</param>
     public PendingChange Update(AclAccountInfo opened, AclAccountInfo wanted, string secret) =>
-        Begin(new(Saved, wanted.AccessKey), call => PlanUpdateAsync(call, opened, wanted, secret));
+        BeginAccess(new(Saved, wanted.AccessKey), call => PlanUpdateAsync(call, opened, wanted, secret));
 
     private async Task<Proposal> PlanUpdateAsync(OperationContext call, AclAccountInfo opened, AclAccountInfo wanted, string secret)
     {
@@ -62,7 +62,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         return proposal with { Lines = [$"{L["New value"]}: {proposal.After}"], Warnings = [replaces, .. proposal.Warnings] };
     }
 
-    public PendingChange Delete(string name) => Begin(new("Account deleted", name), async call =>
+    public PendingChange Delete(string name) => BeginAccess(new("Account deleted", name), async call =>
         new(await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false))
         {
             Lines = [L["All brokers immediately refuse requests that are signed with this account."]],
@@ -70,7 +70,7 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
             NameToType = name,
         });
 
-    public PendingChange SetWhiteAddresses(IReadOnlyList<string> addresses) => Begin(new(AddressesChanged, ""), async call =>
+    public PendingChange SetWhiteAddresses(IReadOnlyList<string> addresses) => BeginAccess(new(AddressesChanged, ""), async call =>
     {
         var lists = await AccountOps.FromNodesAsync(call, node => call.Admin.Acl.GetAsync(node, call.Token)).ConfigureAwait(false);
         var before = lists.Contains(null) ? null : AuditText.List(lists.SelectMany(static one => one!.GlobalWhiteAddresses));

@@ -19,6 +19,19 @@ public abstract class ChangeSource(ClusterActions actions, ClusterGateway gatewa
         return await plan(call).ConfigureAwait(false);
     });
 
+    /// <summary>Begins a change of an account. A stopped node doesn't keep a leaked one from being closed on the others.</summary>
+    private protected PendingChange BeginAccess(Change change, Func<OperationContext, Task<Proposal>> plan) => Begin(change, async call =>
+    {
+        var view = await call.Admin.Calls.AllNodesAsync(call.Token).ConfigureAwait(false);
+        // Name servers list a dead node for a while.
+        var answers = await AccountOps.FromNodesAsync(
+            call, async node => (Node: node, await AccountOps.AclVersionAsync(call, node).ConfigureAwait(false))).ConfigureAwait(false);
+        var silent = view.Nodes.Select(static node => node.Address).Except(answers.Select(static one => one.Node));
+        var missing = string.Join(", ", view.Gaps.Select(static gap => gap.Group).Union(silent));
+        if (missing.Length > 0) call.Note($"{L["Only the running nodes get this change. Repeat it when these are back:"]} {missing}");
+        return await plan(call).ConfigureAwait(false);
+    });
+
     /// <summary>Begins a change that reaches only one broker.</summary>
     private protected PendingChange BeginOnOne(Change change, Func<OperationContext, Task<Proposal>> plan)
     {

@@ -43,8 +43,10 @@ public sealed class ClusterTopicChanges(ClusterActions actions, ClusterGateway g
         var settings = await TopicOps.SettingsAsync(call, name).ConfigureAwait(false);
         var losses = new Losses(call);
         var waiting = await losses.WaitingAsync(name).ConfigureAwait(false);
-        var (groups, queues) = await change.PreviewAsync().ConfigureAwait(false);
+        var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
         var unread = await losses.OfTopicAsync(name, groups).ConfigureAwait(false);
+        // Read last, so that the total includes each message that was counted as unread.
+        var (_, queues) = await change.PreviewAsync().ConfigureAwait(false);
         var names = string.Join(", ", groups.Order(StringComparer.Ordinal));
 
         List<string> lines =

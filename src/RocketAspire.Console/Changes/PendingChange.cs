@@ -23,7 +23,7 @@ public sealed class PendingChange
 
     public Change Change { get; }
 
-    /// <summary>What the user is asked to confirm; null before the first preview.</summary>
+    /// <summary>What the user is asked to confirm; null before the first preview, and once writing has begun.</summary>
     public Proposal? Preview { get; private set; }
 
     /// <summary>Whether <see cref="Preview"/> has replaced one that the user had confirmed.</summary>
@@ -48,6 +48,7 @@ public sealed class PendingChange
         await _gateway.OneChange.WaitAsync().ConfigureAwait(false);
         try
         {
+            IsRenewed = false;
             var now = await PlanOrRecordAsync().ConfigureAwait(false);
             if (!now.IsCoveredBy(Preview))
             {
@@ -55,6 +56,8 @@ public sealed class PendingChange
                 return false;
             }
 
+            // After a failure, a part may be written, and the preview would be wrong.
+            Preview = null;
             var change = Change with { Before = now.Before, After = now.After };
             if (now.StartsJob) await now.ApplyAsync().ConfigureAwait(false);
             else await _actions.ChangeAsync(change, now.ApplyAsync, result => result ?? now.After).ConfigureAwait(false);

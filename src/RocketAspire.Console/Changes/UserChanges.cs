@@ -9,9 +9,9 @@ namespace RocketAspire.Console.Changes;
 /// <summary>Creates, changes and deletes users of ACL 2.0.</summary>
 public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
 {
-    public PendingChange Save(UserEdit edit) => Begin(new("User saved", edit.Wanted.Name), call => PlanAsync(call, edit));
+    public PendingChange Save(UserEdit edit) => BeginAccess(new("User saved", edit.Wanted.Name), call => PlanAsync(call, edit));
 
-    public PendingChange Delete(string name) => Begin(new("User deleted", name), async call =>
+    public PendingChange Delete(string name) => BeginAccess(new("User deleted", name), async call =>
     {
         var change = await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
         var user = RowOf(await ReadAsync(call).ConfigureAwait(false), name);
@@ -33,12 +33,15 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
 
         var brokers = await ReadAsync(call).ConfigureAwait(false);
         var now = RowOf(brokers, opened.Name);
-        var aligns = now.Differs && edit.IsEmpty;
+        var lacking = brokers.Select(static one => one.Address).Except(now.On).ToList();
+        var aligns = now.Differs && (lacking.Count > 0 ? edit with { Password = null } : edit).IsEmpty;
         List<string> warnings = edit.TakesAccessAway ? [.. LockOuts(call, now)] : [];
-        if (aligns) warnings.Add(L["The brokers differ. All of them get these settings, and keep their password."]);
+        if (aligns) warnings.Add(L["The brokers differ. All of them get these settings. To align the password too, enter it."]);
         else if (now.Differs)
             warnings.Add(L["The brokers differ, and keep what you haven't changed. To align them, save an unchanged form."]);
-        var proposal = new Proposal(await PlanStepsAsync(call, aligns ? UserEdit.Aligning(now, brokers) : edit).ConfigureAwait(false))
+        var change = aligns ? PlanAlignmentAsync(call, UserEdit.Aligning(now, brokers) with { Password = edit.Password }, lacking)
+            : PlanStepsAsync(call, edit);
+        var proposal = new Proposal(await change.ConfigureAwait(false))
         {
             Before = AuditText.Describe(now),
             After = AuditText.Describe(edit.ApplyTo(now)) + (edit.Password is null ? "" : ", with a new password"),
@@ -55,6 +58,19 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
 
     private static UserRow RowOf(IReadOnlyList<BrokerUsers> brokers, string name) =>
         BrokerUsers.Rows(brokers).FirstOrDefault(row => row.Name == name) ?? throw new OperationException(Refusals.NoAccount, name);
+
+    /// <param name="lacking">The nodes that were down when the user was created.</param>
+    private async Task<PlannedChange> PlanAlignmentAsync(OperationContext call, UserEdit edit, List<string> lacking)
+    {
+        if (lacking.Count == 0) return await PlanStepsAsync(call, edit).ConfigureAwait(false);
+        if (edit.Password is null)
+            throw new OperationException(Refusals.WrongValue, lacking[0], L["it lacks the user; enter the password to create it there"]);
+        return new(async () =>
+        {
+            foreach (var node in lacking) await AccountOps.CreateUserAtAsync(call, node, edit.Settings).ConfigureAwait(false);
+            await PlanStepsAsync(call, edit).ApplyAsync().ConfigureAwait(false);
+        });
+    }
 
     private static async Task<PlannedChange> PlanStepsAsync(OperationContext call, UserEdit edit)
     {

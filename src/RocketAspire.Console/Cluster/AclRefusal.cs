@@ -32,7 +32,7 @@ public sealed partial record AclRefusal(string Reason, string Subject, string Ad
             return new(
                 "brokers ask for an account, and this console has none",
                 "",
-                "start the console with --account FILE (lines accessKey: and secretKey:), or enter an account on the page Ops"
+                "enter an account in the cluster's connection, or start the console with --account FILE (lines accessKey: and secretKey:)"
             );
         }
         if (Unknown().Match(remark) is { Success: true } unknown)

@@ -106,24 +106,25 @@ internal sealed class TargetTest(ClusterTarget target, ConsoleCluster? before, I
             throw new OperationException(Unknown, selected, string.Join(", ", names));
     }
 
-    /// <summary>A stopped broker doesn't make the target wrong, so one answer is enough. A refusal says more than a silence.</summary>
+    /// <summary>A stopped broker doesn't make the target wrong, so one answer is enough. One that refuses does.</summary>
     private static async Task DemandBrokerAsync(RocketMQAdmin admin, IEnumerable<string> brokers)
     {
-        Exception? failure = null;
-        foreach (var broker in brokers.Distinct())
+        var failures = await Task.WhenAll(brokers.Distinct().Select(AskAsync)).ConfigureAwait(false);
+        if (failures.OfType<RocketMQResponseException>().FirstOrDefault() is { } refusal) throw new TargetTestException(refusal);
+        if (failures.Length > 0 && !failures.Contains(null)) throw new TargetTestException(failures[0]!);
+
+        async Task<Exception?> AskAsync(string broker)
         {
             try
             {
                 await admin.Brokers.GetConfigAsync(broker).ConfigureAwait(false);
-                return;
+                return null;
             }
             catch (Exception e) when (ClusterReader.IsClusterFault(e))
             {
-                failure = failure is RocketMQResponseException ? failure : e;
+                return e;
             }
         }
-
-        if (failure is not null) throw new TargetTestException(failure);
     }
 
     private IEnumerable<Broker> Selected(Listing listing) =>
@@ -137,7 +138,7 @@ internal sealed class TargetTest(ClusterTarget target, ConsoleCluster? before, I
     }
 }
 
-/// <summary>The name servers of a new target answer, but no broker does. The console keeps the previous target.</summary>
+/// <summary>The name servers of a new target answer, but no broker does, or one refuses. The console keeps the previous target.</summary>
 public sealed class TargetTestException(Exception reason)
     : RocketMQException(
         $"nothing was changed, because no broker answers with these settings: {AclRefusal.Of(reason)?.Text ?? reason.Message}",

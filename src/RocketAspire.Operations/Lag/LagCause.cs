@@ -231,7 +231,7 @@ public static class LagCause
             return new(
                 LagState.Stopped,
                 "the group's clients are connected and consume nothing",
-                Advice: popsInOrder ? Popped : "check their log; they may be paused, or the account may lack the permission SUB");
+                Advice: popsInOrder ? Popped : "check their log; a handler may hang, they may be paused, or the account may lack the permission SUB");
         }
         var slowest = StatusOf(lag).Select(static one => one.ConsumeRT).DefaultIfEmpty().Max();
         var rates = $"{Figures.Rate(arriving)} / s > {Figures.Rate(consumed)} / s";

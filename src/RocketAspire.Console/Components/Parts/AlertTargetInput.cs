@@ -49,12 +49,14 @@ public sealed class AlertTargetInput(AlertTarget? opened)
         };
     }
 
-    /// <exception cref="SettingsNotSavedException">The target that the form shows no longer exists.</exception>
+    /// <exception cref="SettingsNotSavedException">The target that the form shows no longer exists, or would lose its secret.</exception>
     public IReadOnlyList<AlertTarget> ApplyTo(IReadOnlyList<AlertTarget> targets)
     {
         if (opened is null) return [.. targets, ApplyTo(current: null)];
         if (!targets.Any(one => (one.Name, one.Kind, one.Url) == (opened.Name, opened.Kind, opened.Url)))
             throw new SettingsNotSavedException($"target '{opened.Name}' was removed or got another address since you opened the form");
+        if (HasSecret && opened.Secret is not null && ApplyTo(opened).Secret is null)
+            throw new SettingsNotSavedException("a new address needs its secret again; to do without one, remove the target and add it");
         return [.. targets.Select(one => one.Name == opened.Name ? ApplyTo(one) : one)];
     }
 
