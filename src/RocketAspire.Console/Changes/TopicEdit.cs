@@ -1,5 +1,4 @@
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Console.Changes;
 
