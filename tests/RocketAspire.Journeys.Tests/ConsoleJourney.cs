@@ -82,7 +82,7 @@ public sealed class ConsoleJourney : IClassFixture<SharedBrowser>
         async Task ConfirmAsync(int presses, string result)
         {
             await page.Locator("#resend").ClickAsync();
-            await page.Locator("#resend-name").FillAsync(Group);
+            await page.Locator("[data-test=confirm]").FillAsync(Group);
             await Button(page, "Confirm").ClickAsync(new() { ClickCount = presses });
             await Expect(page.Locator("[data-work='Done']").First).ToContainTextAsync(result);
         }
