@@ -5,6 +5,8 @@ using RocketAspire.Broker.Settings;
 using RocketAspire.Console.Alerts;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Settings;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
@@ -220,6 +222,18 @@ public sealed class ConnectionTests
         await watch.LookAsync(TestContext.Current.CancellationToken);
 
         Assert.Empty(watch.Problems);
+    }
+
+    [Fact]
+    public async Task One_broker_that_refuses_fails_the_test()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        await using var console = await ListedClusters.StartAsync("--namesrv", Down);
+        server.Brokers[1].Requests.Refuse(ResponseCode.NoPermission, null, RequestCode.GetBrokerConfig);
+
+        await RefusedAsync("nothing was changed", console.AddAsync("staging", server.ConnectionString));
+
+        Assert.Null(console.List.Find("staging"));
     }
 
     private static async Task<EmbeddedBroker> StartBrokerAsync(string cluster, string nameServer, string store)

@@ -121,6 +121,30 @@ public sealed class MessageIndexTests : IAsyncLifetime
         Assert.Equal([null, ("Dead letter of", "billing"), ("Resent to", "billing")], places);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(null, 1)]
+    public async Task A_resend_of_all_letters_passes_over_those_that_its_caller_knows(bool? wasResent, int stillOpen)
+    {
+        await _data.BuryAsync("billing", 1);
+
+        var (resent, _) = await DeadLetterOps.ResendAsync(Call, "billing", toTopic: false, wasResent: _ => wasResent);
+
+        Assert.Equal(0, resent);
+        Assert.Equal(stillOpen, await DeadLetterOps.PreviewAsync(Call, "billing", toTopic: false));
+    }
+
+    [Fact]
+    public async Task The_message_of_a_transaction_is_not_resent_without_its_commit()
+    {
+        var sent = await SendInTransactionAsync("order-7", TransactionState.Rollback);
+        var half = await _data.Cluster.Admin.Messages.GetByIdAsync(sent.OffsetMessageId, Ct);
+
+        var refusal = await Assert.ThrowsAsync<OperationException>(() => MessageOps.ResendAsync(Call, new(half!), group: null));
+
+        Assert.Equal(Refusals.NotCommitted, refusal.Refusal);
+    }
+
     [Fact]
     public async Task The_list_of_delayed_messages_names_a_group_without_a_master()
     {

@@ -18,6 +18,7 @@ public sealed class StoppedGroupTests
         var refusal = await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => console.Topics.Delete(topic).ConfirmAsync());
         Assert.Equal("broker-b", refusal.BrokerName);
         await Eventually.TrueAsync("the gap in the figures", () => console.Poller.Current.Unread is ["broker-b"]);
+        Assert.True(console.Poller.Current is { LeastNodes: 2, LacksNodes: true });
 
         console.Actions.ForgetGroup("broker-b");
         await console.Topics.Delete(topic).ConfirmAsync();

@@ -191,6 +191,16 @@ public sealed class TrueAlertTests
     }
 
     [Fact]
+    public void A_lost_broker_without_a_name_stays_a_problem_while_its_group_has_no_master()
+    {
+        var (leader, first, second) = (Master with { KnownName = null }, Slave with { KnownName = null }, Second with { KnownName = null });
+        Poll(With(leader, first, second));
+        Assert.Equal("+broker-a (2)", Poll(With(leader, first, Silent(second))));
+
+        Assert.Equal("+broker-a", Poll(With(leader with { Id = 3 }, first, Silent(second))));
+    }
+
+    [Fact]
     public void A_group_that_the_pages_remember_from_an_earlier_run_is_a_problem() => Assert.Equal("+broker-a", Poll(With()));
 
     private static BrokerState Node(string name, int id) => new()

@@ -292,6 +292,12 @@ public sealed record ClusterSnapshot
 
     public IEnumerable<BrokerState> Nodes => Groups.SelectMany(static group => group.Nodes);
 
+    /// <summary>Whether a group is known only by its name, because it stopped before this console started.</summary>
+    public bool LacksNodes => Groups.Any(static group => group.Nodes.Count == 0);
+
+    /// <summary>The number of brokers that should run. A group that is known only by its name has at least one.</summary>
+    public int LeastNodes => Groups.Sum(static group => Math.Max(1, group.Nodes.Count));
+
     /// <summary>The first refusal of a broker; null without one.</summary>
     public AclRefusal? Refusal => Nodes.Select(static node => node.Refusal).FirstOrDefault(static refusal => refusal is not null);
 

@@ -141,7 +141,7 @@ internal sealed class TargetTest(ClusterTarget target, ConsoleCluster? before, I
 /// <summary>The name servers of a new target answer, but no broker does, or one refuses. The console keeps the previous target.</summary>
 public sealed class TargetTestException(Exception reason)
     : RocketMQException(
-        $"nothing was changed, because no broker answers with these settings: {AclRefusal.Of(reason)?.Text ?? reason.Message}",
+        $"nothing was changed, because the brokers fail with these settings: {AclRefusal.Of(reason)?.Text ?? reason.Message}",
         reason
     )
 {
