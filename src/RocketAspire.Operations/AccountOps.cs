@@ -102,8 +102,8 @@ internal static class AccountOps
         if (!isNew && !exists) throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
         if (isNew && exists && lacking.Count == 0) throw new OperationException(Refusals.AccountExists, name);
         // A change that may close a leaked account reaches the other nodes, and then fails for those that lack it.
-        var revokes = user is { Password: not null } or { UserStatus: UserInfo.Disable } or { UserType: UserInfo.Normal };
-        if (!isNew && !revokes && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
+        if (!isNew && !AccountRules.TakesAccessAway(user) && lacking is [var first, ..])
+            throw new OperationException(Refusals.AccountNotOnNode, name, first);
         if (isNew && lacking.Count > 0) call.NoteThat(Notes.NewOnSomeNodes, name, string.Join(", ", lacking));
         return OnAllNodes(call, name,
             () => call.Admin.Calls.OnAllNodesAsync(

@@ -33,10 +33,14 @@ internal static class AccountRules
     /// <summary>Writes permissions of ACL 1.0. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
     public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
 
+    /// <summary>Writes a set of permissions or addresses, so that equal sets have the same text.</summary>
+    public static string SetText(IEnumerable<string> items) =>
+        $"[{string.Join(' ', items.Where(static one => one.Length > 0).Distinct().Order(StringComparer.Ordinal))}]";
+
     /// <summary>Accounts with the same rights have the same text.</summary>
     public static string RightsOf(AclAccountInfo account) =>
-        $"{(account.Admin ? "admin" : "user")}, topics {account.DefaultTopicPerm ?? "DENY"} {Sorted(account.TopicPerms)}, "
-        + $"groups {account.DefaultGroupPerm ?? "DENY"} {Sorted(account.GroupPerms)}"
+        $"{(account.Admin ? "admin" : "user")}, topics {account.DefaultTopicPerm ?? "DENY"} {SetText(account.TopicPerms)}, "
+        + $"groups {account.DefaultGroupPerm ?? "DENY"} {SetText(account.GroupPerms)}"
         + (string.IsNullOrEmpty(account.WhiteRemoteAddress) ? "" : $", without a signature from {account.WhiteRemoteAddress}");
 
     public static string RightsOf(CreateAccessConfigRequestHeader account) => RightsOf(new AclAccountInfo(account.AccessKey)
@@ -48,6 +52,10 @@ internal static class AccountRules
         GroupPerms = PermissionsIn(account.GroupPerms),
         WhiteRemoteAddress = account.WhiteRemoteAddress,
     });
+
+    /// <summary>Whether a change of a user may lock out its clients. The members that it leaves alone are null.</summary>
+    public static bool TakesAccessAway(UserInfo change) =>
+        change.Password is not null || change.UserStatus == UserInfo.Disable || change.UserType == UserInfo.Normal;
 
     public static string[] PermissionsIn(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
@@ -98,8 +106,6 @@ internal static class AccountRules
     /// <summary>Brokers read the type in any case, and the name exactly.</summary>
     public static bool IsSameResource(string? one, string? other) =>
         string.Equals(one, other, StringComparison.OrdinalIgnoreCase) && one?.Split(':', 2)[^1] == other?.Split(':', 2)[^1];
-
-    private static string Sorted(IEnumerable<string> permissions) => $"[{string.Join(' ', permissions.Order(StringComparer.Ordinal))}]";
 
     private static bool IsSource(string text)
     {

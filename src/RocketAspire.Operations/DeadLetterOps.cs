@@ -91,7 +91,7 @@ internal static class DeadLetterOps
     /// <summary>Resends the dead letters that exist now, the oldest first. After a failure, the next call continues there.</summary>
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
     /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
-    /// <param name="afterEach">Receives each letter that is not left out, and whether this call or an earlier one has sent it.</param>
+    /// <param name="afterEach">Receives each letter that this call has sent, once that is confirmed, or passed over (false).</param>
     /// <param name="wasResent">What the caller knows of a letter beyond the brokers' index; null: a copy may or may not exist.</param>
     /// <returns>How many were resent, and how many were left out because brokers refuse them, or their topic or original is
     /// gone.</returns>
@@ -105,6 +105,7 @@ internal static class DeadLetterOps
         var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call, queues.Sum(static one => one.End - one.Next)));
         var done = queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
         var (marked, gaps, isUnconfirmed) = (done.ToDictionary(), new HashSet<(string, int)>(), false);
+        List<StoredMessage> sent = [];
         try
         {
             await foreach (var (master, record) in OldestFirstAsync(call, group, queues).ConfigureAwait(false))
@@ -117,8 +118,9 @@ internal static class DeadLetterOps
                     var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival, copies.Routes))
                         .ConfigureAwait(false);
                     (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
-                    if (isSent) afterEach?.Invoke(letter, true);
+                    if (isSent) sent.Add(letter);
                     else gaps.Add(queue);
+                    if (revival.OpenCount == 0) ReportSent();
                 }
                 else
                 {
@@ -149,9 +151,17 @@ internal static class DeadLetterOps
             call.Note("the brokers' index can't be searched, so the next resend repeats the letters behind one that is left out");
         return (resent, leftOut);
 
+        // A group that pops has a letter only when its broker has confirmed the request.
+        void ReportSent()
+        {
+            sent.ForEach(letter => afterEach?.Invoke(letter, true));
+            sent.Clear();
+        }
+
         async Task MarkAsync()
         {
             await revival.ConfirmAsync().ConfigureAwait(false);
+            ReportSent();
             // A master that fails must not keep the others from their marks.
             await Task.WhenAll(done.Except(marked).Select(one => call.Admin.Groups
                 .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, call.Token))).ConfigureAwait(false);

@@ -1,8 +1,6 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
@@ -22,60 +20,11 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, DateTimeOffset? time, PreviewedEnds? ends = null)
     {
         var route = await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
-        var (isLite, isOnline) = await CheckResetAsync(call, topic, group, route).ConfigureAwait(false);
+        var settings = await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName)).ConfigureAwait(false);
         ends ??= await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
-        if (isOnline && !isLite) await NoteInexactAsync(call, route, group, time, ends).ConfigureAwait(false);
-        return new(MovesAsync, ApplyAsync);
-
-        async Task<IReadOnlyList<OffsetMove>> MovesAsync()
-        {
-            var backlog = await BacklogAsync(call, group, topic).ConfigureAwait(false);
-            var moves = await FewAtATime.SelectAsync(backlog, SearchAsync, call.Token).ConfigureAwait(false);
-            return [.. moves.Select(ends.Limit)];
-        }
-
-        async Task<OffsetMove> SearchAsync(OffsetMove move) => time is not { } at ? move : move with
-        {
-            To = await call.Admin.Topics.SearchOffsetAsync(MasterOf(route, move.Queue), topic, move.Queue.QueueId, at, call.Token)
-                .ConfigureAwait(false),
-        };
-
-        async Task<IReadOnlyDictionary<MessageQueue, long>> ApplyAsync()
-        {
-            var moves = await MovesAsync().ConfigureAwait(false);
-            var offsets = new Dictionary<MessageQueue, long>();
-            var brokers = route.QueueDatas.Select(static one => one.BrokerName).ToDictionary(name => Lookup.MasterOf(route, name));
-            await AdminCalls.OnEachAsync($"group {group} was not moved on all brokers", [.. brokers.Keys], async master =>
-            {
-                var own = moves.Where(move => move.Queue.BrokerName == brokers[master]).ToList();
-                var moved = await MoveAtAsync(master, brokers[master], own).ConfigureAwait(false);
-                lock (offsets)
-                    foreach (var (queue, offset) in moved) offsets[queue] = offset;
-            }).ConfigureAwait(false);
-            var made = moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) }).ToList();
-            await ConfirmAsync(call, group, made, isOnline).ConfigureAwait(false);
-            if (time is null && moves.Zip(made).Sum(static one => Math.Max(0, one.First.To - one.Second.To)) is > 0 and var left)
-                call.NoteThat(Notes.NotAllSkipped, group, $"{left}");
-            return offsets.Count > 0 ? offsets : throw new OperationException(Refusals.NoOffsets, group);
-        }
-
-        async Task<IReadOnlyDictionary<MessageQueue, long>> MoveAtAsync(string master, string broker, List<OffsetMove> moves)
-        {
-            var reset = new OffsetReset(call.Admin.Calls, topic, group, time, maySkip: true);
-            // A time before the last message means the same offsets, whatever has arrived since.
-            if (time < ends.After(broker)) return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
-            var now = await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
-            var hasGrown = now.Total(broker) > ends.Total(broker);
-            var setsQueues = await ResetsSingleQueuesAsync(call, master).ConfigureAwait(false);
-            // A Java client pauses for 10 seconds with each request that reaches it, so it gets one for all queues where that is exact.
-            var tellsClients = isOnline && !await ResetsInBrokerAsync(call, master).ConfigureAwait(false);
-            if (!isLite && (!tellsClients || (setsQueues && hasGrown)))
-                return await SetEachAsync(call, master, reset, moves, setsQueues, isOnline).ConfigureAwait(false);
-
-            // Only a time is left to spare newer messages. Brokers of 4.9 then take the nearest message, which may be the last old one.
-            if (hasGrown) reset = new(call.Admin.Calls, topic, group, ends.After(broker), maySkip: true);
-            return await ResetAtAsync(call, master, group, reset, moves, isOnline).ConfigureAwait(false);
-        }
+        var reset = new GroupReset(call, topic, group, time, route, ends) { IsLite = IsLite(settings, topic) };
+        await reset.CheckAsync().ConfigureAwait(false);
+        return new(reset.MovesAsync, reset.ApplyAsync);
     }
 
     /// <summary>Sets the offsets of single queues.</summary>
@@ -162,77 +111,8 @@ internal static class OffsetOps
             });
     }
 
-    /// <returns>Whether the group reads the topic's lite topics, and whether it has clients.</returns>
-    private static async Task<(bool IsLite, bool IsOnline)> CheckResetAsync(
-        OperationContext call, string topic, string group, TopicRouteData route)
-    {
-        var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
-            .ConfigureAwait(false), topic);
-        // A slave would accept the request and change nothing. Each master must answer before the first one changes.
-        foreach (var master in route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName)).ToList())
-        {
-            var request = RemotingCommand.CreateRequest(
-                RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(group, topic).ToExtFields());
-            var stats = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
-            // Only a broker that names the parent moves the offsets of its lite topics.
-            if (isLite && stats.ExtFields["liteParent"] != topic) throw new OperationException(Refusals.LiteOffsets, group);
-        }
-
-        var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
-        // A reset through the clients reaches only the write queues.
-        foreach (var queues in route.QueueDatas.Where(one => isOnline && !isLite && one.ReadQueueNums > one.WriteQueueNums))
-        {
-            if (!await ResetsInBrokerAsync(call, Lookup.MasterOf(route, queues.BrokerName)).ConfigureAwait(false))
-                throw new OperationException(Refusals.ResetsOnlyWriteQueues, queues.BrokerName, group);
-        }
-
-        return (isLite, isOnline);
-    }
-
-    private static async Task NoteInexactAsync(
-        OperationContext call, TopicRouteData route, string group, DateTimeOffset? time, PreviewedEnds ends)
-    {
-        var brokers = route.QueueDatas.Select(static one => one.BrokerName);
-        foreach (var broker in brokers.Where(name => time is null || time >= ends.After(name)))
-        {
-            if (await ResetsSingleQueuesAsync(call, Lookup.MasterOf(route, broker)).ConfigureAwait(false)) continue;
-            call.NoteThat(Notes.SkipsByTime, broker, group);
-            return;
-        }
-    }
-
-    private static async Task<IReadOnlyDictionary<MessageQueue, long>> SetEachAsync(
-        OperationContext call, string master, OffsetReset reset, List<OffsetMove> moves, bool asksBroker, bool isOnline)
-    {
-        foreach (var (queue, from, to) in moves)
-        {
-            // A client may have gone on already, and the same offset would send it back.
-            if (isOnline && from == to) reset.Offsets[queue] = to;
-            else await reset.SetAsync(master, queue, to, asksBroker, call.Token).ConfigureAwait(false);
-        }
-
-        return reset.Offsets;
-    }
-
-    private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(
-        OperationContext call, string master, string group, OffsetReset reset, List<OffsetMove> moves, bool isOnline)
-    {
-        try
-        {
-            await reset.RunAsync(master, call.Token).ConfigureAwait(false);
-            return reset.Offsets;
-        }
-        catch (Client.RocketMQResponseException e) when (!isOnline && e.Remark?.EndsWith("> not exist", StringComparison.Ordinal) == true)
-        {
-            // Brokers of 4.9 refuse a group that has no offsets yet.
-            foreach (var (queue, _, offset) in moves)
-                await call.Admin.Groups.SetOffsetAsync(master, queue.Topic, queue.QueueId, group, offset, call.Token).ConfigureAwait(false);
-            return moves.ToDictionary(static one => one.Queue, static one => one.To);
-        }
-    }
-
     /// <summary>An offset counts as moved when it is no longer the old one, because a consumer may already have gone on.</summary>
-    private static async Task ConfirmAsync(OperationContext call, string group, IReadOnlyList<OffsetMove> moves, bool isOnline)
+    public static async Task ConfirmAsync(OperationContext call, string group, IReadOnlyList<OffsetMove> moves, bool isOnline)
     {
         var open = moves.Where(static one => one.From != one.To).ToList();
         if (open.Count == 0 || await ReadBack.UntilAsync(call, FirstUnmovedAsync).ConfigureAwait(false) is not { } stays) return;
@@ -262,18 +142,18 @@ internal static class OffsetOps
         return group;
     }
 
-    private static async Task<bool> ResetsInBrokerAsync(OperationContext call, string broker) =>
+    public static async Task<bool> ResetsInBrokerAsync(OperationContext call, string broker) =>
         (await call.Admin.Brokers.GetConfigAsync(broker, call.Token).ConfigureAwait(false))
             .GetValueOrDefault("useServerSideResetOffset") == "true";
 
     private static bool IsLite(Client.GroupSummary group, string topic) =>
         group.Configs.Values.Any(config => GroupAttributes.LiteTopicOf(config) == topic);
 
-    private static async Task<bool> IsOnlineAsync(OperationContext call, string group) =>
+    public static async Task<bool> IsOnlineAsync(OperationContext call, string group) =>
         await call.Admin.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 };
 
     /// <summary>Other brokers ignore the queue and the offset of such a request, and would move all queues by its time.</summary>
-    private static async Task<bool> ResetsSingleQueuesAsync(OperationContext call, string broker)
+    public static async Task<bool> ResetsSingleQueuesAsync(OperationContext call, string broker)
     {
         if (await ResetsInBrokerAsync(call, broker).ConfigureAwait(false)) return true;
         var setup = await BrokerSetup.ReadAsync(call.Connection, broker, call.Token).ConfigureAwait(false);

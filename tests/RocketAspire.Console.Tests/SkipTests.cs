@@ -59,6 +59,26 @@ public sealed class SkipTests
     }
 
     [Fact]
+    public async Task A_client_that_connects_between_plan_and_write_is_checked_too()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9", "broker-a");
+        await using var console = await ConsoleServices.StartAsync(cluster.NameServers);
+        var topic = await BacklogAsync(cluster, console, 8);
+        await cluster.Admin.Topics.CreateOrUpdateAsync(
+            cluster.Address(), new() { TopicName = topic, ReadQueueNums = 4, WriteQueueNums = 2 }, Ct);
+        await Eventually.TrueAsync("the route", async () =>
+            (await cluster.Admin.GetRouteAsync(topic, Ct))!.QueueDatas[0].WriteQueueNums == 2);
+        var skip = await OffsetOps.ResetAsync(console.Gateway.Context, topic, Group, null);
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            cluster.Consumer(topic, Group), static (_, _) => new ValueTask<ConsumeResult>(ConsumeResult.Success), Ct);
+        await Eventually.TrueAsync("the client", async () => await cluster.Admin.Groups.GetConnectionsAsync(Group, Ct) is not null);
+
+        var refusal = await Assert.ThrowsAsync<OperationException>(skip.ApplyAsync);
+
+        Assert.Equal(Refusals.ResetsOnlyWriteQueues, refusal.Refusal);
+    }
+
+    [Fact]
     public async Task A_skip_that_would_lose_more_than_its_preview_said_shows_a_new_one()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a");

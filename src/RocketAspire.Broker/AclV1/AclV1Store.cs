@@ -8,12 +8,12 @@ namespace RocketAspire.Broker.AclV1;
 /// <summary>The rule files and their content. A changed file is reloaded; a file that can't be read keeps its previous rules.</summary>
 internal sealed class AclV1Store : IAsyncDisposable
 {
-    private readonly AclOptions _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
     /// <summary>The brokers of a test server share one file of accounts, and get each change at the same moment.</summary>
     private static readonly Lock Saving = new();
 
+    private readonly AclOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly Lock _gate = new();
     private readonly ITimer _watch;
 

@@ -73,8 +73,8 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
     public PendingChange SetWhiteAddresses(IReadOnlyList<string> addresses) => BeginAccess(new(AddressesChanged, ""), async call =>
     {
         var lists = await AccountOps.FromNodesAsync(call, node => call.Admin.Acl.GetAsync(node, call.Token)).ConfigureAwait(false);
-        var before = lists.Contains(null) ? null : AuditText.List(lists.SelectMany(static one => one!.GlobalWhiteAddresses));
-        var after = AuditText.List(addresses);
+        var before = lists.Contains(null) ? null : AccountRules.SetText(lists.SelectMany(static one => one!.GlobalWhiteAddresses));
+        var after = AccountRules.SetText(addresses);
         return new(new PlannedChange(() => WriteAsync(call, addresses)))
         {
             Before = before,
@@ -99,8 +99,8 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
         await ReadBack.CheckEachAsync(call, "the addresses were not changed on all brokers", nodes, async node =>
         {
             if (await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is not { } shown) return null;
-            var stored = AuditText.List(shown.GlobalWhiteAddresses);
-            return ReadBack.FirstDifference(node, ("globalWhiteAddrs", AuditText.List(addresses), stored));
+            var stored = AccountRules.SetText(shown.GlobalWhiteAddresses);
+            return ReadBack.FirstDifference(node, ("globalWhiteAddrs", AccountRules.SetText(addresses), stored));
         }).ConfigureAwait(false);
     }
 

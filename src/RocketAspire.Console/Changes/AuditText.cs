@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Console.Cluster;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
@@ -35,11 +36,8 @@ internal static class AuditText
     public static string Describe(UserRow user) => Join(
         user.IsSuper ? "super" : "normal",
         user.IsDisabled ? "disabled" : null,
-        $"policies {List(user.Custom.Select(PolicyLine.Text))}",
-        $"default {List(user.Default.Select(PolicyLine.Text))}");
-
-    public static string List(IEnumerable<string> items) =>
-        $"[{string.Join(' ', items.Where(static one => one.Length > 0).Distinct().Order(StringComparer.Ordinal))}]";
+        $"policies {AccountRules.SetText(user.Custom.Select(PolicyLine.Text))}",
+        $"default {AccountRules.SetText(user.Default.Select(PolicyLine.Text))}");
 
     private static IEnumerable<string> Pairs(IReadOnlyDictionary<string, string>? attributes) =>
         attributes?.Select(static pair => $"{pair.Key}={pair.Value}") ?? [];

@@ -55,5 +55,5 @@ public abstract class ChangeSource(ClusterActions actions, ClusterGateway gatewa
         };
     }
 
-    private protected string Count(string title, Unread messages) => $"{title} {Format.Count(messages.Count, messages.MayBeMore)}";
+    private protected static string Count(string title, Unread messages) => $"{title} {Format.Count(messages.Count, messages.MayBeMore)}";
 }

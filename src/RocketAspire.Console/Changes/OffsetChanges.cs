@@ -28,8 +28,12 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
         PreviewedEnds? ends = null;
         return Begin(new(time is null ? Skipped : WasReset, SubjectOf(topic, group)), async call =>
         {
-            await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
-            ends ??= await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            if (ends is null)
+            {
+                await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
+                ends = await PreviewedEnds.ReadAsync(call, topic).ConfigureAwait(false);
+            }
+
             var change = await OffsetOps.ResetAsync(call, topic, group, time, ends).ConfigureAwait(false);
             var moves = await change.PreviewAsync().ConfigureAwait(false);
             var effect = time is null
@@ -49,11 +53,12 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
     public AuditEntry? LastChange(string topic, string group)
     {
         var subject = SubjectOf(topic, group);
+        // Pages ask for each group after each poll, so the cheap test comes first.
+        var entries = audit.Entries.Where(one => one.Subject == subject || HasRemovedOffsets(one)).Where(Actions.IsOfCluster);
         var undone = 0;
-        foreach (var entry in audit.Entries.Where(Actions.IsOfCluster))
+        foreach (var entry in entries)
         {
             if (HasRemovedOffsets(entry)) break;
-            if (entry.Subject != subject) continue;
             if (entry is { Action: Undone, Problem: null }) undone++;
             else if (HasMoved(entry) && undone-- == 0) return entry;
         }
@@ -87,8 +92,13 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
     });
 
     /// <summary>A change that failed while it wrote has its old offsets, because it may have moved some queues.</summary>
-    private static bool HasMoved(AuditEntry entry) =>
-        entry.Before is { Length: > 0 } && entry is { Action: WasReset or Skipped } or { Action: Changed, Problem: null };
+    private static bool HasMoved(AuditEntry entry) => entry.Action switch
+    {
+        _ when string.IsNullOrEmpty(entry.Before) => false,
+        WasReset or Skipped => true,
+        Changed => entry.Problem is null,
+        _ => false,
+    };
 
     private static string SubjectOf(string topic, string group) => $"{topic} → {group}";
 
@@ -108,9 +118,9 @@ public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway
         List<string> lines = [effect];
         if (skipped > 0) lines.Add(Count(L["Skipped messages:"], new(skipped)));
         if (repeated > 0) lines.Add(Count(L["Messages delivered again:"], new(repeated)));
-        lines.Add(moves.Count == 0 ? L["The group has no offsets in this topic yet."]
-            : skipped + repeated == 0 ? L["No queue changes."]
-            : L["Messages are counted before the group's filter, which may let fewer through."]);
+        if (moves.Count == 0) lines.Add(L["The group has no offsets in this topic yet."]);
+        else if (skipped + repeated == 0) lines.Add(L["No queue changes."]);
+        else lines.Add(L["Messages are counted before the group's filter, which may let fewer through."]);
         return proposal with
         {
             Before = Offsets(moves, static one => one.From),

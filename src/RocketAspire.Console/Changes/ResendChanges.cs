@@ -73,7 +73,11 @@ public sealed class ResendChanges(
         if (isChecked) throw new OperationException(L["The broker already checks this transaction again."]);
         return new(() => resent.OnceAsync(row.ResendKey, again: false, RequestAsync))
         {
-            Lines = [L["The broker asks the producer about this transaction again and restarts its count of checks. If the producer commits, consumers receive the message."]],
+            Lines =
+            [
+                L["The broker asks the producer about this transaction again and restarts its count of checks."],
+                L["If the producer commits, consumers receive the message."],
+            ],
             NameToType = row.RealTopic,
         };
 

@@ -34,8 +34,9 @@ public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, 
         var brokers = await ReadAsync(call).ConfigureAwait(false);
         var now = RowOf(brokers, opened.Name);
         var lacking = brokers.Select(static one => one.Address).Except(now.On).ToList();
-        var aligns = now.Differs && (lacking.Count > 0 ? edit with { Password = null } : edit).IsEmpty;
-        List<string> warnings = edit.TakesAccessAway ? [.. LockOuts(call, now)] : [];
+        var createsCopies = lacking.Count > 0 && (edit with { Password = null }).IsEmpty;
+        var aligns = now.Differs && (edit.IsEmpty || createsCopies);
+        List<string> warnings = AccountRules.TakesAccessAway(edit.Settings) ? [.. LockOuts(call, now)] : [];
         if (aligns) warnings.Add(L["The brokers differ. All of them get these settings. To align the password too, enter it."]);
         else if (now.Differs)
             warnings.Add(L["The brokers differ, and keep what you haven't changed. To align them, save an unchanged form."]);

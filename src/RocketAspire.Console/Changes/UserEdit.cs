@@ -11,18 +11,20 @@ namespace RocketAspire.Console.Changes;
 public sealed record UserEdit(UserRow? Opened, UserRow Wanted, string? Password = null)
 {
     /// <summary>The members of the user that the form has changed; the others are null.</summary>
-    internal UserInfo Settings => new(
-        Wanted.Name,
-        Password,
-        Wanted.IsSuper == Opened?.IsSuper ? null : Wanted.IsSuper ? UserInfo.Super : UserInfo.Normal,
-        Wanted.IsDisabled == Opened?.IsDisabled ? null : Wanted.IsDisabled ? UserInfo.Disable : UserInfo.Enable);
+    internal UserInfo Settings
+    {
+        get
+        {
+            var type = Wanted.IsSuper ? UserInfo.Super : UserInfo.Normal;
+            var status = Wanted.IsDisabled ? UserInfo.Disable : UserInfo.Enable;
+            var (keepsType, keepsStatus) = (Wanted.IsSuper == Opened?.IsSuper, Wanted.IsDisabled == Opened?.IsDisabled);
+            return new(Wanted.Name, Password, keepsType ? null : type, keepsStatus ? null : status);
+        }
+    }
 
     internal bool ChangesSettings => Settings is not { Password: null, UserType: null, UserStatus: null };
 
     internal bool IsEmpty => !ChangesSettings && Custom.IsEmpty && Default.IsEmpty;
-
-    internal bool TakesAccessAway =>
-        Settings is { Password: not null } or { UserType: UserInfo.Normal } or { UserStatus: UserInfo.Disable };
 
     internal PolicyEdit Custom => new(AclInfo.Custom, Opened?.Custom ?? [], Wanted.Custom);
 

@@ -101,11 +101,13 @@ public static class StatusCheck
         }
 
         var all = answering.SelectMany(static server => server.Brokers).Distinct(StringComparer.Ordinal).ToList();
+        const string ListAll =
+            "list all name servers in each broker's namesrvAddr; if they are listed, the network between broker and name server is broken";
         return answering.Where(server => server.Nodes < all.Count).Select(server => new StatusFinding(
             false,
             "a name server lacks brokers that others know:",
             $"{server.Address}: {string.Join(", ", all.Except(server.Brokers))}",
-            "list all name servers in each broker's namesrvAddr; if they are listed, the network between broker and name server is broken"));
+            ListAll));
     }
 
     private static StatusFinding WhyEmpty(ClusterSnapshot now) => now.ClustersInstead.Count > 0

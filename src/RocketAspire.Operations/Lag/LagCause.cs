@@ -227,11 +227,12 @@ public static class LagCause
         {
             const string Popped =
                 "an ordered message that a killed client has popped locks its queue until its invisible time ends; else check their log";
+            const string Pulled = "check their log; a handler may hang, they may be paused, or the account may lack the permission SUB";
             var popsInOrder = IsOrdered(lag) && lag.Clients!.ConsumeType == "CONSUME_POP";
             return new(
                 LagState.Stopped,
                 "the group's clients are connected and consume nothing",
-                Advice: popsInOrder ? Popped : "check their log; a handler may hang, they may be paused, or the account may lack the permission SUB");
+                Advice: popsInOrder ? Popped : Pulled);
         }
         var slowest = StatusOf(lag).Select(static one => one.ConsumeRT).DefaultIfEmpty().Max();
         var rates = $"{Figures.Rate(arriving)} / s > {Figures.Rate(consumed)} / s";

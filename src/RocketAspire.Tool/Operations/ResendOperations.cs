@@ -58,10 +58,10 @@ internal static class ResendOperations
     private static async Task<MessageText> FindDecidedAsync(OperationCall call)
     {
         var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
-        // Whoever names the topic of given-up transactions, or gives the broker's id alone, has decided to do without the commit.
+        // A search in the application's topic finds a given-up message too. Only its internal topic or the broker's id selects it.
         var isGivenUpUnnoticed = message.Record.Topic == TopicNames.TransCheckMaxTime && call.Get(Topic) == message.WaitsFor;
         if (message.Record.Topic != TopicNames.TransHalf && !isGivenUpUnnoticed) return message;
-        throw ToolException.WrongArgument($"message {message.Id} belongs to a transaction; only its commit may deliver it");
+        throw ToolException.WrongArgument(new OperationException(Refusals.NotCommitted, message.Id).Message);
     }
 
     /// <param name="others">The further groups that receive dead letters through their topics; null: the letters don't go there.</param>
