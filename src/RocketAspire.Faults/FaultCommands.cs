@@ -18,6 +18,7 @@ namespace RocketAspire.Faults;
 /// {"disk":{"slowMs":200,"full":true,"failFlush":true}}         what isn't named stays as it is
 /// {"clock":{"offsetMs":-60000}}
 /// {"messages":{"duplicatePercent":5,"reorderPercent":5}}       deliveries to consumers; 0 ends it
+/// {"answers":{"holdTopic":"Orders"}}                           stores its sends and keeps the answers; {} sends them
 /// {"status":true}
 /// answer: {"ok":true,"pid":1,"peers":{...},"disk":{...},"clock":{...},"messages":{...}}  or  {"ok":false,"error":"why"}
 /// </code>
@@ -76,10 +77,11 @@ public sealed class FaultCommands(FaultSeams seams)
             "disk" => Disk(new Fields(command, "slowMs", "full", "failFlush")),
             "clock" => Clock(new Fields(command, "offsetMs")),
             "messages" => Messages(new Fields(command, "duplicatePercent", "reorderPercent")),
+            "answers" => Answers(new Fields(command, "holdTopic")),
             "status" => DoNothing,
             _ => throw new FormatException(
                 $"there is no command '{command.Name}'; "
-                + "there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, status"
+                + "there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, answers, status"
             ),
         };
 
@@ -156,6 +158,12 @@ public sealed class FaultCommands(FaultSeams seams)
         };
     }
 
+    private Action Answers(Fields fields)
+    {
+        var topic = fields.Text("holdTopic");
+        return () => seams.Answers.Set(topic);
+    }
+
     private static void DoNothing()
     {
     }
@@ -201,6 +209,7 @@ public sealed class FaultCommands(FaultSeams seams)
             json.WriteNumber("duplicated", seams.Messages.Duplicated);
             json.WriteNumber("reordered", seams.Messages.Reordered);
             json.WriteEndObject();
+            if (seams.Answers.Count is { } held) json.WriteNumber("heldAnswers", held);
         });
 
     private static string Write(Action<Utf8JsonWriter> fill)

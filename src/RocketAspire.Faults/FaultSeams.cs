@@ -8,7 +8,7 @@ namespace RocketAspire.Faults;
 
 /// <summary>The places at which faults enter a node: its disk, its clock, its connections to other nodes and its deliveries.</summary>
 /// <remarks>
-/// Faults take effect where the real system has them. Connections of clients are never changed, and a broker without <c>--fault-control</c>
+/// Faults take effect where the real system has them. Connections of clients are never cut, and a broker without <c>--fault-control</c>
 /// loads none of this.
 /// </remarks>
 public sealed class FaultSeams
@@ -30,6 +30,8 @@ public sealed class FaultSeams
 
     public PercentPlan Messages { get; } = new();
 
+    internal HeldAnswers Answers { get; } = new();
+
     public TimeProvider Time => _time;
 
     /// <summary>How far the node's wall clock is off.</summary>
@@ -43,7 +45,8 @@ public sealed class FaultSeams
     public async Task<EmbeddedBroker> StartBrokerAsync(BrokerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         EmbeddedBroker? node = null;
-        options = options with { PeerNetwork = Network, WrapProcessor = new DeliveryFaults(Messages).For(() => node) };
+        var deliveries = new DeliveryFaults(Messages).For(() => node);
+        options = options with { PeerNetwork = Network, WrapProcessor = processor => Answers.Wrap(deliveries(processor)) };
         return node = await EmbeddedBroker.StartAsync(options, logs, Time, Device, cancellationToken).ConfigureAwait(false);
     }
 }

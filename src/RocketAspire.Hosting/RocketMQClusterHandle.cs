@@ -131,7 +131,7 @@ public sealed class RocketMQClusterHandle
     /// for one id at a time, and only while the cluster and the services run.
     /// </param>
     /// <param name="options">Chooses rounds, spares services, and changes limits.</param>
-    /// <returns>The rounds that ran, and what didn't apply to this topology or these consumers.</returns>
+    /// <returns>What the rounds have covered, and what didn't apply to this topology or these consumers.</returns>
     /// <exception cref="RocketMQFailoverException">An order was lost or doubled, or the services accepted none.</exception>
     /// <exception cref="InvalidOperationException">
     /// The cluster keeps its data, is an existing cluster, is in an outage or has no service; or a round that applies couldn't run.
@@ -140,12 +140,30 @@ public sealed class RocketMQClusterHandle
     /// <exception cref="ArgumentException">An option is out of range, or names a service that doesn't use the cluster.</exception>
     public Task<RocketMQFailoverReport> AssertSurvivesFailoverAsync(
         Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects,
+        RocketMQFailoverOptions? options = null, CancellationToken cancellationToken = default) =>
+        AssertSurvivesFailoverAsync(() => OrderCallbacks.NextNumberOf(_services), place, countEffects, options, cancellationToken);
+
+    /// <summary>Runs the same rounds with ids of your own type, which then also appear in a failure.</summary>
+    /// <typeparam name="TId">The type of an order's id, such as <see cref="Guid"/>.</typeparam>
+    /// <param name="newId">Returns an id that no order has had, as <see cref="Guid.NewGuid"/> does.</param>
+    /// <param name="place">Places the order with this id, and returns whether the service has accepted it.</param>
+    /// <param name="countEffects">Returns how many effects the order has, and 0 for an unknown id.</param>
+    /// <param name="options">Chooses rounds, spares services, and changes limits.</param>
+    /// <exception cref="RocketMQFailoverException">An order was lost or doubled, or the services accepted none.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// <paramref name="newId"/> returned null or an earlier id, or the call can't run for a reason of the other overload.
+    /// </exception>
+    public Task<RocketMQFailoverReport> AssertSurvivesFailoverAsync<TId>(
+        Func<TId> newId, Func<TId, CancellationToken, Task<bool>> place, Func<TId, CancellationToken, Task<int>> countEffects,
         RocketMQFailoverOptions? options = null, CancellationToken cancellationToken = default)
+        where TId : notnull
     {
+        ArgumentNullException.ThrowIfNull(newId);
         ArgumentNullException.ThrowIfNull(place);
         ArgumentNullException.ThrowIfNull(countEffects);
         ThrowIfBroken();
-        return SurvivalCheck.RunAsync(new(this, _services, options ?? new()), place, countEffects, cancellationToken);
+        var callbacks = OrderCallbacks.Of(newId, place, countEffects);
+        return SurvivalCheck.RunAsync(new(this, _services, options ?? new()), callbacks, cancellationToken);
     }
 
     /// <summary>Kills the master or leader of each broker group, so that sends fail until you end the outage.</summary>
@@ -221,6 +239,18 @@ public sealed class RocketMQClusterHandle
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForDeadLettersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         WaitForMessagesAsync(TopicNames.Dlq(Named(group)), count, timeout, cancellationToken);
+
+    /// <summary>
+    /// Gives a consumer group each of its dead letters again, once, as the console and the tool do. The letters keep their ids, and
+    /// <see cref="GetDeadLettersAsync"/> still returns them.
+    /// </summary>
+    /// <returns>The number of letters that this call has resent.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The group is unknown, a broker group has no master or leader, or a letter can't be delivered any more.
+    /// </exception>
+    /// <exception cref="RocketMQException">A broker failed meanwhile. The next call continues with the remaining letters.</exception>
+    public Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
+        AskAsync(waits => waits.ResendDeadLettersAsync(Named(group), cancellationToken), cancellationToken);
 
     /// <summary>
     /// Waits until a topic has at least one message and a consumer group has finished all its messages, including retries. A dead letter

@@ -18,7 +18,8 @@ public enum FailoverCause
 
 /// <summary>
 /// An application failed a round of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>. The message describes the round, the
-/// orders, the topics, the usual remedy and the services' last errors. The inner exception is the last one of a callback that kept failing.
+/// orders, the hop at which one of them vanished or doubled, the usual remedy and the services' last errors. The inner exception is the last
+/// one of a callback that kept failing.
 /// </summary>
 public sealed class RocketMQFailoverException : Exception
 {
@@ -32,9 +33,15 @@ public sealed class RocketMQFailoverException : Exception
     /// <summary>Where to look for the cause.</summary>
     public FailoverCause Cause { get; internal init; }
 
-    /// <summary>The accepted orders without an effect.</summary>
-    public IReadOnlyList<int> LostIds { get; internal init; } = [];
+    /// <summary>The ids of the accepted orders without an effect.</summary>
+    public IReadOnlyList<object> LostOrders { get; internal init; } = [];
 
-    /// <summary>The orders with more than one effect.</summary>
-    public IReadOnlyList<int> DoubledIds { get; internal init; } = [];
+    /// <summary>The ids of the orders with more than one effect.</summary>
+    public IReadOnlyList<object> DoubledOrders { get; internal init; } = [];
+
+    /// <summary><see cref="LostOrders"/> as numbers. It is empty if the ids have another type.</summary>
+    public IReadOnlyList<int> LostIds => [.. LostOrders.OfType<int>()];
+
+    /// <summary><see cref="DoubledOrders"/> as numbers. It is empty if the ids have another type.</summary>
+    public IReadOnlyList<int> DoubledIds => [.. DoubledOrders.OfType<int>()];
 }

@@ -1,6 +1,6 @@
 namespace RocketAspire.Hosting;
 
-/// <summary>The rounds of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>, in the order in which they run.</summary>
+/// <summary>The rounds of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>.</summary>
 [Flags]
 public enum FailoverRounds
 {
@@ -13,6 +13,12 @@ public enum FailoverRounds
     /// <summary>No broker accepts messages while handlers work on a backlog and new orders arrive. Then the services crash.</summary>
     Outage = 2,
 
+    /// <summary>
+    /// Each service dies alone: right after it has acknowledged a message, and before it hears that a broker has stored its send. It stays
+    /// down until the other services have met that.
+    /// </summary>
+    Crash = 16,
+
     /// <summary>Each consumer group gets the messages of all earlier rounds again.</summary>
     Redelivery = 4,
 
@@ -20,7 +26,7 @@ public enum FailoverRounds
     LostDisk = 8,
 
     /// <summary>All rounds that apply to the topology.</summary>
-    All = Healthy | Outage | Redelivery | LostDisk,
+    All = Healthy | Outage | Crash | Redelivery | LostDisk,
 }
 
 /// <summary>The options of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>.</summary>

@@ -19,7 +19,9 @@ public sealed class FailoverCheckTests
         Assert.Superset(new HashSet<string> { "Orders", "Parcels", "packers", "notifiers" }, whenReady.ToHashSet());
         Assert.InRange(shop.Port, 30_000, 32_767);
         Assert.Equal(FailoverRounds.Healthy | FailoverRounds.Outage, report.Rounds);
-        Assert.Equal(["The options leave out the round Redelivery.", "The options leave out the round LostDisk."], report.Notes);
+        string[] leftOut = ["Crash", "Redelivery", "LostDisk"];
+        Assert.Equal(leftOut.Select(static round => $"The options leave out the round {round}."), report.Notes);
+        Assert.Equal("The orders passed the topics Orders from api, Parcels from api; and group packers of api, group notifiers of api.", report.Covered[0]);
     }
 
     private static async Task<List<string>> TopicsAndGroupsAsync(RocketMQClusterResource cluster, CancellationToken token)

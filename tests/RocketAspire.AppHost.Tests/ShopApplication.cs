@@ -42,26 +42,33 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         if (design == Design.Pop) packers.WithPop();
         if (design == Design.GivesUp) packers.WithMaxRetries(0);
 
-        var hasWorker = design is Design.Outbox or Design.WorkerRestartsSlowly or Design.ApiRestartsSlowly;
-        var api = AddService("api", hasWorker ? "api" : "both");
-        var worker = hasWorker ? AddService("worker", "worker") : null;
-        // The API creates the tables. A worker that waits for a slow API would make the check wait too.
-        if (design != Design.ApiRestartsSlowly) worker?.WaitFor(api);
+        var (ofApi, workers) = RolesOf(design);
+        IResourceBuilder<RocketMQConsumerGroupResource>[] groups = [packers, notifiers];
+        var api = AddService("api", ofApi);
+        if (design == Design.RefersToUnusedGroup) api.WithReference(rocketmq.AddConsumerGroup("unused").WithSubscription(orders));
+        foreach (var (name, roles) in workers)
+        {
+            var worker = AddService(name, roles);
+            if (name == "notifier") worker.WithReference(api);
+            // The API creates the tables. A worker that waits for a slow API would make the check wait too.
+            if (design != Design.ApiRestartsSlowly) worker.WaitFor(api);
+        }
+
         var app = await builder.BuildAsync(Ct);
         using var start = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         start.CancelAfter(StartLimit);
         await app.StartAsync(start.Token);
         return new(builder, app);
 
-        IResourceBuilder<ProjectResource> AddService(string name, string role)
+        IResourceBuilder<ProjectResource> AddService(string name, string roles)
         {
             var service = builder.AddProject<Shop>(name).WithHttpEndpoint().WithHttpHealthCheck("/ready")
-                .WithEnvironment("Design", design.ToString()).WithEnvironment("Role", role)
+                .WithEnvironment("Design", design.ToString()).WithEnvironment("Roles", roles)
                 .WithEnvironment(context => context.EnvironmentVariables["ConnectionStrings__database"] =
                     $"Data Source={Path.Combine(rocketmq.Resource.DataPath, "shop.db")}")
                 .WithReference(rocketmq).WaitFor(rocketmq);
-            if (role != "api") service.WithReference(packers);
-            if (role != "worker") service.WithReference(notifiers);
+            foreach (var group in groups.Where(group => roles.Contains(group.Resource.Name, StringComparison.Ordinal)))
+                service.WithReference(group);
             return service;
         }
     }
@@ -108,6 +115,15 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         await app.DisposeAsync();
         await builder.DisposeAsync();
     }
+
+    /// <summary>Most designs have all roles in one process, which starts sooner.</summary>
+    private static (string OfApi, (string Name, string Roles)[] Workers) RolesOf(Design design) => design switch
+    {
+        Design.CallsApi or Design.HidesFailedCall => ("api", [("worker", "packers"), ("notifier", "notifiers")]),
+        Design.Outbox or Design.WorkerRestartsSlowly or Design.ApiRestartsSlowly or Design.SavesByTimer or Design.CoarseKey
+            or Design.RelaysWithLease or Design.RelaysWithNewId => ("api notifiers", [("worker", "packers")]),
+        _ => ("api packers notifiers", []),
+    };
 
     private sealed class Shop : IProjectMetadata
     {

@@ -16,12 +16,15 @@ internal static class Shops
 
     /// <param name="topology">One of the two pairs, or a value of <c>--topology</c>.</param>
     public static Task<ShopApplication> StartAsync(Design design, string topology, params string[] switches) =>
-        ShopApplication.StartAsync(design, cluster => topology switch
+        ShopApplication.StartAsync(design, cluster => Chosen(topology) switch
         {
             SyncPair => ShopApplication.MasterAndSlave(cluster),
             AsyncPair => cluster.WithNameServers(1).WithMasterSlave(groups: 1, slavesPerMaster: 1, Replication.Async),
-            _ => cluster.WithTopology(topology).WithNameServers(1),
+            _ => cluster.WithTopology(Chosen(topology)).WithNameServers(1),
         }, [OwnServicePorts(), .. switches]);
+
+    /// <summary><c>ROCKETASPIRE_TOPOLOGY</c> replaces the topology of each row.</summary>
+    public static string Chosen(string topology) => Environment.GetEnvironmentVariable("ROCKETASPIRE_TOPOLOGY") ?? topology;
 
     /// <summary>
     /// Aspire picks a service's port at random, long before the service binds it. In a shared range, a service of an application that

@@ -17,8 +17,12 @@ internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : Backgrou
         var message = RocketMQMessage.Of("Orders", order);
         switch (chosen.Design)
         {
-            case Design.Outbox:
+            case Design.Outbox or Design.CoarseKey:
                 db.Publish(message);
+                await db.SaveChangesAsync();
+                break;
+            case Design.RelaysWithLease or Design.RelaysWithNewId:
+                db.Outgoing.Add(new($"order-{order.Id}", order.Id, LeasedUntilMs: 0));
                 await db.SaveChangesAsync();
                 break;
             case Design.Ordered:

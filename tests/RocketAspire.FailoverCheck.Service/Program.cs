@@ -6,17 +6,21 @@ using RocketAspire.ServiceDefaults;
 
 var builder = WebApplication.CreateBuilder(args);
 var design = builder.Configuration.GetValue<Design>("Design");
-var (isApi, isWorker) = (builder.Configuration["Role"] != "worker", builder.Configuration["Role"] != "api");
+var roles = builder.Configuration["Roles"]!.Split(' ');
+var isApi = roles.Contains("api");
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 if (design == Design.RetriesThenAnswers503) builder.AddServiceDefaults();
-builder.Services.AddSingleton(new Chosen(design)).AddSingleton<Desk>();
+builder.Services.AddSingleton(new Chosen(design)).AddSingleton<Desk>().AddSingleton<Workbench>();
+builder.Services.AddHttpClient("api", client => client.BaseAddress = new(builder.Configuration["services:api:http:0"]!));
 builder.Services.AddDbContext<ShopDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("database")));
 builder.AddRocketMQProducer(
     "rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = design != Design.Careless });
-if (design == Design.Outbox) builder.AddRocketMQOutbox<ShopDb>("rocketmq");
-if (isWorker) builder.AddRocketMQConsumer<Packer, Order>("packers");
-if (isApi) builder.AddRocketMQConsumer<Notifier, Order>("notifiers");
+if (design is Design.Outbox or Design.CoarseKey) builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+if (roles.Contains("packers")) builder.AddRocketMQConsumer<Packer, Order>("packers");
+if (roles.Contains("notifiers")) builder.AddRocketMQConsumer<Notifier, Order>("notifiers");
 if (isApi) builder.Services.AddHostedService(services => services.GetRequiredService<Desk>());
+if (isApi && design is Design.RelaysWithLease or Design.RelaysWithNewId) builder.Services.AddHostedService<Relay>();
+if (design == Design.SavesByTimer) builder.Services.AddHostedService(services => services.GetRequiredService<Workbench>());
 
 var app = builder.Build();
 if (isApi)
@@ -33,6 +37,7 @@ if (design == (isApi ? Design.ApiRestartsSlowly : Design.WorkerRestartsSlowly))
 
 app.MapGet("/ready", static () => "ready");
 app.MapGet("/effects/{id:int}", static (int id, ShopDb db, CancellationToken token) => db.CountAsync(id, token));
+app.MapPost("/notices", static (Order order, ShopDb db, CancellationToken token) => db.AddNoticeOnceAsync(order.Id, token));
 app.MapPost("/orders", static async (Order order, Desk desk, ShopDb db) =>
 {
     try

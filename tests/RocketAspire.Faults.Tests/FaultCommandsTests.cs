@@ -62,7 +62,7 @@ public sealed class FaultCommandsTests
     [InlineData("{}", "the object is empty")]
     [InlineData(
         "{'isolat':{'peer':'n1'}}",
-        "there is no command 'isolat'; there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, status"
+        "there is no command 'isolat'; there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, answers, status"
     )]
     [InlineData("{'isolate':{}}", "isolate: peer is missing")]
     [InlineData("{'isolate':{'peer':7}}", "isolate: peer must be a text")]

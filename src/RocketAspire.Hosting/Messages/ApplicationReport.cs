@@ -13,7 +13,7 @@ internal static class ApplicationReport
     /// <param name="ignored">The report leaves out errors that contain one of these texts.</param>
     public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services, params string[] ignored)
     {
-        var errors = await ErrorsAsync(services, "", ignored).ConfigureAwait(false);
+        var errors = await ErrorsAsync(ProgramsOf(services), services, "", ignored).ConfigureAwait(false);
         var problems = ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes);
         return errors
             + Section(
@@ -22,12 +22,14 @@ internal static class ApplicationReport
     }
 
     /// <param name="when">Follows the name of each service.</param>
-    public static async Task<string> ErrorsAsync(IServiceProvider services, string when, string[] ignored)
+    public static async Task<string> ErrorsAsync(IEnumerable<IResource> programs, IServiceProvider services, string when, string[] ignored)
     {
-        var programs = services.GetRequiredService<DistributedApplicationModel>().Resources.Where(IsProgram);
         var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services, when, ignored))).ConfigureAwait(false);
         return string.Concat(reports);
     }
+
+    public static IEnumerable<IResource> ProgramsOf(IServiceProvider services) =>
+        services.GetRequiredService<DistributedApplicationModel>().Resources.Where(IsProgram);
 
     /// <summary>Whether the resource is a process or container that is no part of a cluster.</summary>
     public static bool IsProgram(IResource resource) =>

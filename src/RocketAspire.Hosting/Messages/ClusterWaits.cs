@@ -3,6 +3,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
 
@@ -51,6 +52,20 @@ internal sealed class ClusterWaits : IAsyncDisposable
     /// <summary>Waits until each name server that runs sends clients to a broker of the group that acknowledges a message.</summary>
     public Task UntilWritableAsync(string group, CancellationToken cancellationToken) => _waiter.UntilAsync(
         $"{group} to accept messages", token => WhyUnwritableAsync(group, token), static () => [], null, cancellationToken);
+
+    /// <exception cref="InvalidOperationException">The group is unknown, a broker group can't be read, or a letter is refused.</exception>
+    public async Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken)
+    {
+        // The resend sees only the broker groups that name servers list, and takes an unknown group for one without letters.
+        await Messages.GetAsync(TopicNames.Dlq(group), cancellationToken).ConfigureAwait(false);
+        var reading = await ClusterReading.BeginAsync(_cluster, _connection, cancellationToken).ConfigureAwait(false);
+        if (reading.Brokers.DistinctBy(static one => one.Group).FirstOrDefault(static one => !one.Leads || !one.Answers) is { } replica)
+            throw new InvalidOperationException($"{replica.Group} has no master or leader, so its dead letters can't be resent");
+        var (resent, leftOut) = await DeadLetterOps.ResendAsync(reading.Brokers[0].Call, group, toTopic: false).ConfigureAwait(false);
+        if (leftOut == 0) return resent;
+        throw new InvalidOperationException(
+            $"{resent} dead letters of group {group} were resent, but not {leftOut}: brokers refuse them, or their topic is gone");
+    }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 

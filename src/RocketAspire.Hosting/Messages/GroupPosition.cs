@@ -26,6 +26,23 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
 
     private bool IsBroadcast => Members?.MessageModel == Broadcasting;
 
+    /// <summary>Asks the members how far they are in a topic. Null when none answers.</summary>
+    public static async Task<ConsumerStatusBody?> TryAskStatusAsync(BrokerReading broker, string source, string group)
+    {
+        var fields = new GetConsumerStatusRequestHeader(source, group, ClientAddr: null).ToExtFields();
+        var request = RemotingCommand.CreateRequest(RequestCode.InvokeBrokerToGetConsumerStatus, fields);
+        try
+        {
+            var answer = await broker.Call.Connection.DemandAsync(broker.Address, request, broker.Call.Token).ConfigureAwait(false);
+            return ConsumerStatusBody.Decode(answer.Body.Span);
+        }
+        catch (Exception e) when (e is RocketMQException or RemotingTimeoutException or FastJsonException)
+        {
+            // Not each kind of client answers. The broker's offsets follow a little later.
+            return null;
+        }
+    }
+
     public async Task<GroupPosition> ReadAsync()
     {
         var call = broker.Call;
@@ -86,7 +103,7 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
     {
         var memberCount = Members?.Connections.Count ?? 0;
         if (memberCount == 0) return;
-        if (await TryAskStatusAsync(source).ConfigureAwait(false) is not { } status) return;
+        if (await TryAskStatusAsync(broker, source, group).ConfigureAwait(false) is not { } status) return;
         var neededAnswers = IsBroadcast ? memberCount : 1;
         if (status.Clients.Count < neededAnswers) return;
         foreach (var queue in queues)
@@ -102,21 +119,5 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
     {
         foreach (var (_, offsets) in status.Clients)
             yield return offsets.FirstOrDefault(one => one.Key.BrokerName == broker.Group && one.Key.QueueId == queueId).Value;
-    }
-
-    private async Task<ConsumerStatusBody?> TryAskStatusAsync(string source)
-    {
-        var fields = new GetConsumerStatusRequestHeader(source, group, ClientAddr: null).ToExtFields();
-        var request = RemotingCommand.CreateRequest(RequestCode.InvokeBrokerToGetConsumerStatus, fields);
-        try
-        {
-            var answer = await broker.Call.Connection.DemandAsync(broker.Address, request, broker.Call.Token).ConfigureAwait(false);
-            return ConsumerStatusBody.Decode(answer.Body.Span);
-        }
-        catch (Exception e) when (e is RocketMQException or RemotingTimeoutException or FastJsonException)
-        {
-            // Not each kind of client answers. The broker's offsets follow a little later.
-            return null;
-        }
     }
 }

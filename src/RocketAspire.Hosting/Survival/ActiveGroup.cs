@@ -26,6 +26,12 @@ internal sealed class ActiveGroup(string name)
     /// <summary>Those of its topics that have messages of the check.</summary>
     public HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The ids that its members have had.</summary>
+    public HashSet<string> ClientIds { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether the members say how far they have finished each queue.</summary>
+    public bool ReportsOffsets => Kind is ConsumerKind.Plain or ConsumerKind.Ordered or ConsumerKind.Broadcast;
+
     /// <summary>Why its handlers may get no message while the masters are down; null when they do.</summary>
     public string? WhyNeedsMaster => Kind switch
     {

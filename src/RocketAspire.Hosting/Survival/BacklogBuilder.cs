@@ -2,30 +2,32 @@ namespace RocketAspire.Hosting.Survival;
 
 /// <summary>
 /// Gives each group a backlog of new orders. It begins with the last group that an order passes, because a held group starves those
-/// behind it.
+/// behind it. It remembers what it has learned about that order, because a wrong guess costs a timeout.
 /// </summary>
-internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan timeToTopic)
+internal sealed class BacklogBuilder(SurvivalStage stage)
 {
+    private readonly List<ActiveGroup> _order = [];
+    private readonly HashSet<ActiveGroup> _unfed = [];
+
     /// <summary>Whether orders had their effect while each group was held. The count then can't see a lost message.</summary>
     public bool HasEarlyEffects { get; private set; }
 
     /// <summary>Leaves the groups held.</summary>
     /// <returns>The ends of each group's queues at its hold.</returns>
     /// <exception cref="InvalidOperationException">No group got a message.</exception>
-    public async Task<Dictionary<ActiveGroup, TopicEnds>> BuildAsync(CancellationToken token)
+    public async Task<Dictionary<ActiveGroup, TopicEnds>> BuildAsync(OrderMoment moment, CancellationToken token)
     {
-        var order = stage.Traffic.Groups;
-        order.Reverse();
+        _order.InsertRange(0, [.. stage.Traffic.Groups.Except(_order).Except(_unfed).Reverse()]);
         Dictionary<ActiveGroup, TopicEnds> marks = [];
         HashSet<ActiveGroup> wereFirst = [];
         List<TrackedOrder> lastOrders = [];
-        while (marks.Count < order.Count)
+        while (marks.Count < _order.Count)
         {
-            var group = order[marks.Count];
+            var group = _order[marks.Count];
             if (marks.Count == 0) wereFirst.Add(group);
             await stage.Hold.HoldAsync([group], token).ConfigureAwait(false);
             var mark = await stage.Traffic.ReadEndsAsync(group.Topics, token).ConfigureAwait(false);
-            lastOrders = await stage.Ledger.PlaceBatchAsync(OrderMoment.BeforeOutage, token).ConfigureAwait(false);
+            lastOrders = await stage.Ledger.PlaceBatchAsync(moment, token).ConfigureAwait(false);
             if (await GetsMessagesAsync(group, mark, token).ConfigureAwait(false))
             {
                 marks[group] = mark;
@@ -34,9 +36,9 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan timeToTopic)
 
             if (lastOrders.Count == 0) throw new InvalidOperationException("no order was accepted while deliveries were held back");
             // Either a held group feeds this one, or its messages don't come from orders. Only a try as the first one tells.
-            order.Remove(group);
-            if (wereFirst.Contains(group)) stage.Scope.Note($"Group {group.Name} met no backlog, because new orders sent it no message.");
-            else order.Insert(0, group);
+            _order.Remove(group);
+            if (wereFirst.Contains(group)) SetAside(group);
+            else _order.Insert(0, group);
             marks.Clear();
             await stage.Hold.ReleaseAsync(token).ConfigureAwait(false);
         }
@@ -47,9 +49,15 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan timeToTopic)
         return marks;
     }
 
+    private void SetAside(ActiveGroup group)
+    {
+        _unfed.Add(group);
+        stage.Scope.Note($"Group {group.Name} met no backlog, because new orders sent it no message.");
+    }
+
     private async Task<bool> GetsMessagesAsync(ActiveGroup group, TopicEnds mark, CancellationToken token)
     {
-        var reason = await stage.Scope.TryUntilAsync(timeToTopic, WhyEmptyAsync, token).ConfigureAwait(false);
+        var reason = await stage.Scope.TryUntilAsync(stage.Scope.TimeToTopic, WhyEmptyAsync, token).ConfigureAwait(false);
         return reason is null;
 
         async Task<string?> WhyEmptyAsync()

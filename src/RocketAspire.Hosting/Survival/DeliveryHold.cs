@@ -10,9 +10,6 @@ namespace RocketAspire.Hosting.Survival;
 /// </summary>
 internal sealed class DeliveryHold(TestedBrokers brokers)
 {
-    /// <summary>What clients log about a hold, which is no error of a service.</summary>
-    public const string Refusal = "subscription group no permission";
-
     /// <summary>The groups that a node may still hold.</summary>
     private readonly HashSet<string> _held = new(StringComparer.Ordinal);
 
@@ -22,6 +19,13 @@ internal sealed class DeliveryHold(TestedBrokers brokers)
         _held.UnionWith(names);
         return brokers.UntilAsync(
             "the masters to hold deliveries back", reading => WhyNotSetAsync(TestedBrokers.MastersOf(reading), names, false), token);
+    }
+
+    /// <summary>Doesn't wait for the replicas, which may be frozen. <see cref="ReleaseAsync"/> must follow.</summary>
+    public Task ReleaseOnMastersAsync(IEnumerable<ActiveGroup> groups, CancellationToken token)
+    {
+        var names = groups.Select(static group => group.Name).ToList();
+        return brokers.UntilAsync("the masters to deliver again", reading => WhyNotSetAsync(TestedBrokers.MastersOf(reading), names, true), token);
     }
 
     /// <summary>Returns when each node delivers again, because a replica may serve the groups next.</summary>

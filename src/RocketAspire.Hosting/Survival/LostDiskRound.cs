@@ -9,7 +9,7 @@ namespace RocketAspire.Hosting.Survival;
 /// Places orders while the slaves are down, and then recovers each master from its slave, which loses what only the master had. No consumer
 /// gets these messages, because one that has would hide their loss.
 /// </summary>
-internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan timeToTopic)
+internal sealed class LostDiskRound(SurvivalStage stage)
 {
     private const string Story = "Orders arrived while the slaves were down. Then the masters lost their disks and got the slaves' stores.";
 
@@ -76,7 +76,7 @@ internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan timeToTopic)
         var accepted = await stage.Ledger.PlaceBatchAsync(OrderMoment.WithoutSlaves, token).ConfigureAwait(false);
         // A service may refuse an order before a master has its message, as a transactional one does.
         if (accepted.Count == 0) return;
-        var limit = timeToTopic + _scope.Options.CallTimeout;
+        var limit = _scope.TimeToTopic + _scope.Options.CallTimeout;
         await _scope.UntilAsync("an order to reach a master", limit, () => WhyFewerAsync(1), token).ConfigureAwait(false);
         await _scope.TryUntilAsync(Stragglers, () => WhyFewerAsync(accepted.Count), token).ConfigureAwait(false);
 

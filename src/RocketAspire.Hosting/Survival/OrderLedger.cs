@@ -1,59 +1,14 @@
-using System.Runtime.CompilerServices;
-
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>The moment at which an order is placed. It tells which part of a service has lost the order.</summary>
-internal enum OrderMoment
-{
-    /// <summary>The id is only counted, to test the callback.</summary>
-    Never,
-    Healthy,
-    BeforeOutage,
-    DuringOutage,
-    DuringElection,
-    WithoutSlaves,
-}
-
-internal sealed class TrackedOrder(int id, OrderMoment moment)
-{
-    public int Id => id;
-
-    public OrderMoment Moment => moment;
-
-    public bool IsAccepted { get; set; }
-
-    /// <summary>Whether <c>place</c> has returned, instead of throwing.</summary>
-    public bool IsAnswered { get; set; }
-
-    /// <summary>The last count; null before the first one, and after one that failed.</summary>
-    public int? Effects { get; set; }
-
-    public bool HadEffect { get; set; }
-
-    public bool IsLost => IsAccepted && Effects == 0;
-
-    public bool IsDoubled => moment != OrderMoment.Never && Effects > 1;
-
-    public bool IsInvented => moment == OrderMoment.Never && Effects > 0;
-
-    /// <summary>Whether a wait can still change the verdict on this order.</summary>
-    public bool IsOpen => Effects is null || IsLost;
-}
-
 /// <summary>Calls the test's callbacks, and records what they say about each order.</summary>
-internal sealed class OrderLedger(
-    SurvivalScope scope, Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects)
+internal sealed class OrderLedger(SurvivalScope scope, OrderCallbacks callbacks)
 {
     /// <summary>Enough to reach several queues, and few enough for a service that takes one order at a time.</summary>
     private const int BatchSize = 4;
 
     private static readonly TimeSpan RefusalPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The last id of each AppHost.</summary>
-    private static readonly ConditionalWeakTable<IServiceProvider, StrongBox<int>> LastIds = [];
-
-    /// <summary>Ids begin at a random number, so that they meet neither the test's own orders nor those in a kept database.</summary>
-    private readonly StrongBox<int> _lastId = LastIds.GetValue(scope.Host, static _ => new(Random.Shared.Next(1_000, 100_000) * 10_000));
+    private readonly HashSet<object> _ids = [];
 
     public List<TrackedOrder> Orders { get; } = [];
 
@@ -71,12 +26,14 @@ internal sealed class OrderLedger(
     public void AddUnplaced() => Add(OrderMoment.Never);
 
     /// <returns>The accepted orders.</returns>
-    public async Task<List<TrackedOrder>> PlaceBatchAsync(OrderMoment moment, CancellationToken token)
+    public async Task<List<TrackedOrder>> PlaceBatchAsync(OrderMoment moment, CancellationToken token, int size = BatchSize)
     {
-        List<TrackedOrder> batch = [.. Enumerable.Range(0, BatchSize).Select(_ => Add(moment))];
+        List<TrackedOrder> batch = [.. Enumerable.Range(0, size).Select(_ => Add(moment))];
         await Task.WhenAll(batch.Select(order => PlaceAsync(order, token))).ConfigureAwait(false);
         return batch.FindAll(static order => order.IsAccepted);
     }
+
+    public Task PlaceOneAsync(OrderMoment moment, CancellationToken token) => PlaceAsync(Add(moment), token);
 
     /// <summary>Tries fresh ids, because a service that has just started refuses orders for a while.</summary>
     /// <param name="prepare">Runs before each attempt.</param>
@@ -104,7 +61,7 @@ internal sealed class OrderLedger(
         {
             try
             {
-                var effects = await CallAsync(countEffects, order.Id, token).ConfigureAwait(false);
+                var effects = await CallAsync(callbacks.CountEffects, order.Id, token).ConfigureAwait(false);
                 if (effects < 0) throw new InvalidOperationException($"it returned {effects}");
                 order.Effects = effects;
                 order.HadEffect |= effects > 0;
@@ -119,7 +76,9 @@ internal sealed class OrderLedger(
 
     private TrackedOrder Add(OrderMoment moment)
     {
-        var order = new TrackedOrder(Interlocked.Increment(ref _lastId.Value), moment);
+        var id = callbacks.NewId() ?? throw new InvalidOperationException("newId returned null");
+        var order = new TrackedOrder(id, moment);
+        if (!_ids.Add(id)) throw new InvalidOperationException($"newId returned {order} twice; each order needs an id of its own");
         Orders.Add(order);
         return order;
     }
@@ -128,7 +87,7 @@ internal sealed class OrderLedger(
     {
         try
         {
-            order.IsAccepted = await CallAsync(place, order.Id, token).ConfigureAwait(false);
+            order.IsAccepted = await CallAsync(callbacks.Place, order.Id, token).ConfigureAwait(false);
             order.IsAnswered = true;
             PlaceFailure = null;
         }
@@ -139,7 +98,7 @@ internal sealed class OrderLedger(
     }
 
     /// <summary>Also ends when the callback blocks its thread or ignores its token.</summary>
-    private async Task<T> CallAsync<T>(Func<int, CancellationToken, Task<T>> callback, int id, CancellationToken token)
+    private async Task<T> CallAsync<T>(Func<object, CancellationToken, Task<T>> callback, object id, CancellationToken token)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(token);
         var callToken = abandoned.Token;

@@ -10,11 +10,14 @@ namespace RocketAspire.Hosting.Survival;
 /// <param name="start">The queues before the first order.</param>
 internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
 {
+    /// <summary>Enough to show each service that sends to a topic.</summary>
+    private const int LatestOfQueue = 16;
+
     private readonly Dictionary<string, ActiveGroup> _groups = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _firstStoredMs = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that have messages of the check.</summary>
-    public IReadOnlyCollection<string> Topics => _firstStoredMs.Keys;
+    /// <summary>The topics that have messages of the check, in the order of their first one.</summary>
+    public List<string> Topics => [.. _firstStoredMs.Keys.OrderBy(topic => _firstStoredMs[topic])];
 
     /// <summary>In the order in which they got their first message, which is usually the order in which an order passes them.</summary>
     public List<ActiveGroup> Groups => [.. _groups.Values.OrderBy(group => group.Topics.Min(topic => _firstStoredMs[topic]))];
@@ -24,6 +27,21 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
 
     public Task<TopicEnds> ReadEndsAsync(IReadOnlyCollection<string>? topics, CancellationToken token) =>
         brokers.ReadAsync("the ends of the queues", masters => TopicEnds.ReadAsync(masters, topics), token);
+
+    /// <summary>Returns what <paramref name="keep"/> makes of each message of a topic behind a mark.</summary>
+    /// <param name="since">Null reads all messages of the check.</param>
+    public Task<List<T>> ReadMessagesAsync<T>(string topic, TopicEnds? since, Func<StoredMessage, T> keep, CancellationToken token) =>
+        brokers.ReadAsync($"the messages of topic {topic}", masters => PullAsync(masters, topic, since ?? start, keep, int.MaxValue), token);
+
+    /// <summary>Returns the ids of the last messages of each topic.</summary>
+    public Task<List<(string Topic, string Id)>> ReadLatestIdsAsync(CancellationToken token) =>
+        brokers.ReadAsync("the last messages", async masters =>
+        {
+            List<(string, string)> ids = [];
+            foreach (var topic in Topics)
+                ids.AddRange(await PullAsync(masters, topic, start, message => (topic, message.Id), LatestOfQueue).ConfigureAwait(false));
+            return ids;
+        }, token);
 
     /// <summary>Adds the topics and groups that have got messages by now.</summary>
     public Task DiscoverAsync(CancellationToken token) => brokers.UntilAsync("the brokers to list their groups", async reading =>
@@ -53,6 +71,21 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
 
             return null;
         }, token).ConfigureAwait(false);
+    }
+
+    /// <param name="last">So many of each queue at most.</param>
+    private static async Task<List<T>> PullAsync<T>(
+        List<BrokerReading> masters, string topic, TopicEnds since, Func<StoredMessage, T> keep, int last)
+    {
+        var ends = await TopicEnds.ReadAsync(masters, [topic]).ConfigureAwait(false);
+        List<T> kept = [];
+        foreach (var master in masters)
+        {
+            foreach (var part in ends.Since(since, master.Group!, topic))
+                kept.AddRange(await master.PullAllAsync(part.From(part.End - last), record => keep(new(record))).ConfigureAwait(false));
+        }
+
+        return kept;
     }
 
     private static async Task<ConsumerKind> KindOfAsync(ActiveGroup group, BrokerReading master, ConsumerConnections? members)
@@ -105,10 +138,11 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
         foreach (var (config, members) in configs.Zip(connected))
         {
             var name = config.GroupName;
-            var topics = Topics.Where(topic => Subscribes(topic) || HasConsumed(topic)).ToList();
+            var topics = _firstStoredMs.Keys.Where(topic => Subscribes(topic) || HasConsumed(topic)).ToList();
             if (topics.Count == 0) continue;
             var group = _groups[name] = _groups.GetValueOrDefault(name) ?? new(name);
             group.Topics.UnionWith(topics);
+            group.ClientIds.UnionWith(members?.Connections.Select(static one => one.ClientId) ?? []);
             if (GroupAttributes.LiteTopicOf(config) is not null) group.Kind = ConsumerKind.Lite;
             if (group.Kind == ConsumerKind.Hidden) group.Kind = await KindOfAsync(group, master, members).ConfigureAwait(false);
 

@@ -9,7 +9,7 @@ namespace RocketAspire.Hosting.Survival;
 /// Lets handlers work on a backlog and the services take orders while no broker accepts a message, and then crashes the services. Each step
 /// waits for the effect of the one before, so a slow engine or a quick handler changes nothing.
 /// </summary>
-internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
+internal sealed class OutageRound(SurvivalStage stage)
 {
     private const string Story = "Handlers met a backlog and new orders arrived while no broker accepted messages.";
 
@@ -28,9 +28,8 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
     {
         await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
         await stage.Traffic.UntilReplicatedAsync(token).ConfigureAwait(false);
-        var backlog = new BacklogBuilder(stage, timeToTopic);
-        var marks = await backlog.BuildAsync(token).ConfigureAwait(false);
-        if (backlog.HasEarlyEffects) return new(FailoverRounds.Outage, "The brokers held all deliveries back.") { HasEarlyEffects = true };
+        var marks = await stage.Backlog.BuildAsync(OrderMoment.BeforeOutage, token).ConfigureAwait(false);
+        if (stage.Backlog.HasEarlyEffects) return RoundFacts.OfEarlyEffects(FailoverRounds.Outage);
         if (marks.Count == 0) _scope.Note("No handler ran during the outage, because no group consumes the orders.");
 
         // A replica delivers only after its master has ended the hold. The freeze keeps the consumers from using that moment.
@@ -41,17 +40,22 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
         await KillBrokersAsync(token).ConfigureAwait(false);
         await stage.Services.ResumeAsync().ConfigureAwait(false);
 
-        List<BacklogWatch> watches = [.. marks.Select(mark => Watch(mark.Key, mark.Value, ends))];
+        var serving = _readers.ConvertAll(static reader => reader.Resource.Broker!.BrokerName);
+        List<BacklogWatch> watches = [.. marks.Select(mark => new BacklogWatch(_scope, mark.Key, mark.Value, ends, serving))];
         var orders = stage.Ledger.PlaceBatchAsync(OrderMoment.DuringOutage, token);
         await Task.WhenAll(orders, FollowHandlersAsync(watches, orders, token)).ConfigureAwait(false);
         NoteMissingAnswers();
 
-        var errors = await ApplicationReport.ErrorsAsync(_scope.Host, " before its crash", [DeliveryHold.Refusal]).ConfigureAwait(false);
-        var crashed = await stage.Services.CrashAsync().ConfigureAwait(false);
+        var victims = stage.Services.Aim(service => !stage.Services.IsSpared(service));
+        await stage.Services.KillAsync(victims).ConfigureAwait(false);
+        await stage.Services.UntilEndedAsync(victims).ConfigureAwait(false);
+        var crashed = stage.Services.All.FindAll(service => victims.Exists(victim => victim.Service == service));
+        var errors = await FaultNoise.ErrorsBeforeCrashAsync(_scope, crashed).ConfigureAwait(false);
         await stage.Brokers.StartAllAsync().ConfigureAwait(false);
-        await CommitAsync(watches, token).ConfigureAwait(false);
-        var story = crashed.Count == 0 ? Story : $"{Story} Then {Names.List(crashed)} crashed, and all started again.";
-        return new(FailoverRounds.Outage, story) { EarlierErrors = errors };
+        foreach (var watch in watches) await watch.Progress.CommitAsync(stage.Brokers, token).ConfigureAwait(false);
+        var names = Names.List(crashed.ConvertAll(static service => service.Name));
+        var story = crashed.Count == 0 ? Story : $"{Story} Then {names} crashed, and all started again.";
+        return new(FailoverRounds.Outage, story) { EarlierErrors = errors, Crashed = crashed };
     }
 
     /// <summary>Whether one node of the group can run without making the group accept messages.</summary>
@@ -68,17 +72,6 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
         if (stage.Ledger.Orders.Exists(static order => order is { Moment: OrderMoment.DuringOutage, IsAnswered: true })) return;
         var thrown = stage.Ledger.PlaceFailure?.GetType().Name;
         _scope.Note($"During the outage, each place threw ({thrown}). If it gave up before the service answered, that answer is untested.");
-    }
-
-    private BacklogWatch Watch(ActiveGroup group, TopicEnds mark, TopicEnds ends)
-    {
-        var backlog =
-            from broker in _scope.Cluster.Groups
-            where _readers.Exists(reader => reader.Resource.Broker!.BrokerName == broker)
-            from topic in @group.Topics
-            from part in ends.Since(mark, broker, topic)
-            select (broker, part);
-        return new(_scope, group, [.. backlog]);
     }
 
     /// <summary>Followers die too, so that a group elects no leader. A paused one would keep the clients waiting for its answers.</summary>
@@ -143,15 +136,4 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
 
         return null;
     }
-
-    private Task CommitAsync(List<BacklogWatch> watches, CancellationToken token) =>
-        stage.Brokers.UntilAsync("the masters to store the groups' progress", async reading =>
-        {
-            foreach (var master in TestedBrokers.MastersOf(reading))
-            {
-                foreach (var watch in watches) await watch.CommitAsync(master).ConfigureAwait(false);
-            }
-
-            return null;
-        }, token);
 }

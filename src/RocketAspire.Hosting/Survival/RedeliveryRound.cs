@@ -25,13 +25,19 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
         }
 
         var handled = await stage.Traffic.ReadEndsAsync(stage.Traffic.Topics, token).ConfigureAwait(false);
-        // The brokers' offsets prove the redelivery: they are at the end, then back, and then at the end again.
-        await UntilEachAsync("to commit its offsets", groups, WhyNotAtEndAsync, token).ConfigureAwait(false);
+        // The brokers' offsets prove the redelivery: they are past a message, then back, and then at the end.
+        await UntilEachAsync("to commit its offsets", groups, WhyNotAheadAsync, token).ConfigureAwait(false);
         await stage.Hold.HoldAsync(groups, token).ConfigureAwait(false);
         await UntilEachAsync("to take its reset", groups, ResetAsync, token).ConfigureAwait(false);
         await UntilEachAsync("to go back", groups, WhyNotBackAsync, token).ConfigureAwait(false);
         await stage.Hold.ReleaseAsync(token).ConfigureAwait(false);
         return new(FailoverRounds.Redelivery, Story) { WhyUnfinished = ask => AskEachAsync(groups, WhyNotAtEndAsync, ask) };
+
+        async Task<string?> WhyNotAheadAsync(List<BrokerReading> masters, string group, string topic)
+        {
+            var (all, left) = await CountAsync(masters, group, topic, handled).ConfigureAwait(false);
+            return left < all ? null : $"group {group} has committed no message of topic {topic}";
+        }
 
         async Task<string?> WhyNotAtEndAsync(List<BrokerReading> masters, string group, string topic)
         {

@@ -1,10 +1,9 @@
-using RocketAspire.Hosting.Messages;
-
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Ends a round with new orders, waits until the application is quiet, and applies the law to the orders of all rounds.</summary>
 /// <param name="before">The queues at the beginning of the round.</param>
-internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnds before)
+/// <param name="earlierOrders">The number of orders at that time.</param>
+internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnds before, int earlierOrders)
 {
     /// <summary>The time between two looks at the groups, in which an outbox sends what a handler has left in it.</summary>
     private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(1);
@@ -31,11 +30,14 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         var ends = await stage.Traffic.ReadEndsAsync(null, token).ConfigureAwait(false);
         var verdict = new RoundVerdict(facts, _ledger, ends.NewSince(before), stage.Scope.EffectTimeout)
         {
+            Accepted = _ledger.Orders.Skip(earlierOrders).Count(static order => order.IsAccepted),
             AcceptsOrders = accepts,
             Unfinished = unfinished,
         };
-        if (verdict.IsFailure) throw verdict.ToException(await DescribeApplicationAsync().ConfigureAwait(false));
+        if (verdict.IsFailure) throw await ExplainAsync(verdict, token).ConfigureAwait(false);
         if (verdict.DeadLetters is { } letters) stage.Scope.Note($"No order is lost, but the round {facts.Round} left {letters}.");
+        if (await WhyNotRepeatedAsync(token).ConfigureAwait(false) is { } once)
+            stage.Scope.Note($"After {SurvivalScope.Seconds(stage.Scope.EffectTimeout)}, {once}, so a later repetition is untested.");
     }
 
     /// <summary>Ends with a count of all orders. The time that a crashed consumer needs to start doesn't count as lateness.</summary>
@@ -44,33 +46,34 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
     {
         var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
         var absent = stage.Traffic.Groups.Select(static group => group.Name).ToHashSet();
-        var finished = new HashSet<(string Group, string Topic)>();
+        var finished = new HashSet<ActiveGroup>();
         var looks = 0;
-        string? unfinished = null;
         while (!wait.HasPassed())
         {
             await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
             await _ledger.CountAsync(_ledger.Orders.Where(static order => order.IsOpen), token).ConfigureAwait(false);
-            if (IsDecided())
+            var isQuiet = IsDecided()
+                && (_ledger.HasTooManyEffects || await WhyNotRepeatedAsync(token).ConfigureAwait(false) is null)
+                && await WhyUnfinishedAsync(finished, token).ConfigureAwait(false) is null;
+            if (isQuiet)
             {
-                unfinished = await WhyUnfinishedAsync(finished, token).ConfigureAwait(false);
-                if (unfinished is null && looks++ > 0)
+                if (looks++ > 0)
                 {
                     await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
                     if (IsDecided()) return null;
                 }
 
-                if (unfinished is null) finished.Clear();
+                finished.Clear();
             }
 
             var isStarting = stage.Services.MayBeStarting
                 && await stage.Brokers.WhyAbsentAsync(absent, token).ConfigureAwait(false) is not null;
             if (isStarting) wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
-            await Task.Delay(IsDecided() && unfinished is not null ? SecondLook / 4 : SecondLook, token).ConfigureAwait(false);
+            await Task.Delay(isQuiet ? SecondLook : SecondLook / 5, token).ConfigureAwait(false);
         }
 
         await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
-        unfinished = await WhyUnfinishedAsync(finished, token).ConfigureAwait(false);
+        var unfinished = await WhyUnfinishedAsync(finished, token).ConfigureAwait(false);
         await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
         return unfinished;
 
@@ -78,28 +81,47 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
     }
 
     /// <param name="finished">Those that were empty once. Under a steady load, all are seldom empty at the same moment.</param>
-    private async Task<string?> WhyUnfinishedAsync(HashSet<(string Group, string Topic)> finished, CancellationToken token)
+    private async Task<string?> WhyUnfinishedAsync(HashSet<ActiveGroup> finished, CancellationToken token)
     {
         if (await facts.WhyUnfinished(token).ConfigureAwait(false) is { } ofRound) return ofRound;
         if (finished.Count == 0) await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
-        var pairs = stage.Traffic.Groups.SelectMany(static group => group.Topics, static (group, topic) => (group.Name, topic));
-        foreach (var (group, topic) in pairs.Except(finished).ToList())
+        foreach (var group in stage.Traffic.Groups.Except(finished).ToList())
         {
-            var left = await stage.Brokers.Messages.BacklogAsync(topic, group, token).ConfigureAwait(false);
-            if (left.Gap is not null) return $"group {group} in topic {topic}: {left.Gap}";
-            if (left.Count > 0) return $"group {group} hasn't finished {left.Count} messages of topic {topic}";
-            finished.Add((group, topic));
+            if (await stage.Brokers.WhyUnfinishedAsync(group, token).ConfigureAwait(false) is { } reason) return reason;
+            finished.Add(group);
         }
 
         return null;
     }
 
-    private async Task<string> DescribeApplicationAsync()
+    private Task<string?> WhyNotRepeatedAsync(CancellationToken token) =>
+        facts.Unanswered?.WhyNotRepeatedAsync(token) ?? Task.FromResult<string?>(null);
+
+    private async Task<RocketMQFailoverException> ExplainAsync(RoundVerdict verdict, CancellationToken token)
     {
-        var topic = stage.Traffic.Topics.FirstOrDefault();
+        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
+        Dictionary<TrackedOrder, Hop> hops = [];
+        foreach (var order in verdict.Followed) hops[order] = await FindHopAsync(order, token).ConfigureAwait(false);
+
+        // Consumers, retries and dead letters matter only where a group hasn't done its work.
+        var needsGroups = hops.Count == 0 || hops.Values.Any(static hop => hop.Kind is HopKind.Unknown or HopKind.Unfinished or HopKind.DeadLetter);
+        var topic = needsGroups ? stage.Traffic.Topics.FirstOrDefault() : null;
         var groups = topic is null ? [] : await stage.Brokers.Messages.ExplainAsync(topic, group: null).ConfigureAwait(false);
-        var errors = await ApplicationReport.ReadAsync(stage.Scope.Cluster.Resource, stage.Scope.Host, DeliveryHold.Refusal)
-            .ConfigureAwait(false);
-        return string.Concat(groups.Select(static line => Environment.NewLine + line)) + facts.EarlierErrors + errors;
+        var errors = await FaultNoise.ErrorsAsync(stage.Scope).ConfigureAwait(false);
+        return verdict.ToException(hops, string.Concat(groups.Select(static line => Environment.NewLine + line)) + facts.EarlierErrors + errors);
+    }
+
+    private async Task<Hop> FindHopAsync(TrackedOrder order, CancellationToken token)
+    {
+        var trail = await OrderTrail.ReadAsync(stage, order, token).ConfigureAwait(false);
+        var finder = new HopFinder(trail.Topics, stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf), SendersOf)
+        {
+            GaveUp = trail.GaveUp,
+            Behind = trail.Behind,
+            Acknowledged = facts.Acknowledged?.Name,
+        };
+        return order.IsDoubled ? finder.OfDoubled() : finder.OfLost();
+
+        List<string> SendersOf(string topic) => stage.Roles.SendersOf(topic).ConvertAll(static service => service.Name);
     }
 }

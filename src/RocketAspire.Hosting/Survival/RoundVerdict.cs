@@ -6,13 +6,6 @@ namespace RocketAspire.Hosting.Survival;
 /// <param name="topics">The messages of the round, including dead letters.</param>
 internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(string Topic, long Count)> topics, TimeSpan waited)
 {
-    private const string SafeSend =
-        "Accept an order only after an awaited send has returned, or save its message in an outbox with the order.";
-
-    private const string HandleOnce =
-        "A message can arrive twice, and a handler that runs twice sends its follow-up under two message ids. "
-        + "Use a unique key on the order's id, or an inbox and an outbox in each handler.";
-
     private readonly List<TrackedOrder> _lost = ledger.Orders.FindAll(static order => order.IsLost);
     private readonly List<TrackedOrder> _doubled = ledger.Orders.FindAll(static order => order.IsDoubled);
     private readonly List<(string Topic, long Count)> _letters = topics.FindAll(static one => TopicEnds.IsOfDeadLetters(one.Topic));
@@ -22,51 +15,60 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
     /// <summary>What the groups haven't finished; null when they have.</summary>
     public string? Unfinished { get; init; }
 
-    public bool IsFailure => Findings().Any();
+    /// <summary>The number of orders that were accepted in the round.</summary>
+    public int Accepted { get; init; }
+
+    public bool IsFailure => _doubled.Count > 0 || _lost.Count > 0 || OfCallbacks().Any() || OfRest().Any();
+
+    /// <summary>The orders whose hops <see cref="ToException"/> needs: one that is doubled, and one lost order of each moment.</summary>
+    public List<TrackedOrder> Followed => HasInvented ? [] : [.. _doubled.Take(1), .. LostByMoment.Select(static orders => orders.First())];
 
     /// <summary>Describes the dead letters of the round; null without any.</summary>
     public string? DeadLetters => _letters.Count == 0
         ? null
         : string.Join(", ", _letters.Select(static one => $"{one.Count} dead letters of group {Names.GroupOf(one.Topic)}"));
 
+    private bool HasInvented => ledger.Orders.Exists(static order => order.IsInvented);
+
     private bool IsHealthyRound => facts.Round == FailoverRounds.Healthy;
 
     /// <summary>A wait that ends early for a doubled order can't tell a lost order from a late one.</summary>
     private List<TrackedOrder> Lost => ledger.HasTooManyEffects ? [] : _lost;
 
-    /// <param name="report">Describes groups, services and nodes.</param>
-    public RocketMQFailoverException ToException(string report)
+    private IEnumerable<IGrouping<OrderMoment, TrackedOrder>> LostByMoment =>
+        Lost.Where(static order => !order.HadEffect).GroupBy(static order => order.Moment);
+
+    /// <param name="report">Describes groups and services.</param>
+    public RocketMQFailoverException ToException(IReadOnlyDictionary<TrackedOrder, Hop> hops, string report)
     {
-        var findings = Findings().ToList();
+        List<Finding> findings = [.. OfCallbacks(), .. OfOrders(hops)];
+        if (findings.Count == 0) findings.AddRange(OfRest());
         var counts = topics.Except(_letters).Select(static one => $"{one.Topic} {one.Count}").ToList();
         string[] lines =
         [
             $"The application failed the round {facts.Round}. {facts.Story}",
-            .. findings.SelectMany(static finding => new[] { finding.What, "  " + finding.Remedy }),
-            $"New messages in this round: {(counts.Count == 0 ? "none" : Names.List(counts))}.",
+            .. findings.SelectMany(static finding => finding.Details.Select(static line => "  " + line).Prepend(finding.What)),
+            $"This round has {Accepted} accepted orders. Its new messages: {(counts.Count == 0 ? "none" : Names.List(counts))}.",
         ];
         var failure = ledger.CountFailure ?? (AcceptsOrders ? null : ledger.PlaceFailure);
         return new(string.Join(Environment.NewLine, lines) + report, failure)
         {
             Round = facts.Round,
             Cause = findings[0].Cause,
-            LostIds = Lost.ConvertAll(static order => order.Id),
-            DoubledIds = _doubled.ConvertAll(static order => order.Id),
+            LostOrders = Lost.ConvertAll(static order => order.Id),
+            DoubledOrders = _doubled.ConvertAll(static order => order.Id),
         };
     }
 
-    private static string Ids(IEnumerable<TrackedOrder> orders) => Names.List([.. orders.Select(static order => order.Id)]);
+    private static string Ids(IEnumerable<TrackedOrder> orders) => Names.List([.. orders]);
 
-    private IEnumerable<Finding> Findings()
+    private static string Trail(TrackedOrder order, Hop hop) => hop.Kind == HopKind.Unknown
+        ? $"The call can't recognize the messages of order {order}, so compare the counts below."
+        : $"Order {order} {hop.Text}";
+
+    /// <summary>These count only without other findings.</summary>
+    private IEnumerable<Finding> OfRest()
     {
-        var any = false;
-        foreach (var finding in OfCallbacks().Concat(OfOrders()))
-        {
-            any = true;
-            yield return finding;
-        }
-
-        if (any) yield break;
         if (Unfinished is not null)
         {
             yield return new(
@@ -86,7 +88,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         if (ledger.Orders.Find(static order => order.IsInvented) is { } invented)
         {
             yield return new(
-                FailoverCause.Callbacks, $"countEffects returned {invented.Effects} for the id {invented.Id}, which was never placed.",
+                FailoverCause.Callbacks, $"countEffects returned {invented.Effects} for the id {invented}, which was never placed.",
                 "Count only the effects of the given id.");
         }
 
@@ -114,16 +116,10 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         }
     }
 
-    private IEnumerable<Finding> OfOrders()
+    private IEnumerable<Finding> OfOrders(IReadOnlyDictionary<TrackedOrder, Hop> hops)
     {
-        if (ledger.Orders.Exists(static order => order.IsInvented)) yield break;
-        if (_doubled.Count > 0)
-        {
-            var what = $"Doubled: the orders {Ids(_doubled)} have more than one effect.";
-            yield return IsHealthyRound
-                ? new(FailoverCause.Callbacks, what, "No fault has run yet. Count something that one order causes exactly once.")
-                : new(FailoverCause.Service, what, HandleOnce);
-        }
+        if (HasInvented) yield break;
+        if (_doubled.Count > 0) yield return OfDoubled(hops[_doubled[0]]);
 
         var vanished = Lost.FindAll(static order => order.HadEffect);
         if (vanished.Count > 0)
@@ -133,47 +129,52 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
                 "Keep the effects in a database. If a service keeps them in memory only for this test, name it in SparedServices.");
         }
 
-        foreach (var orders in Lost.Except(vanished).GroupBy(static order => order.Moment)) yield return OfLost(orders);
+        foreach (var orders in LostByMoment) yield return OfLost(orders, hops[orders.First()]);
     }
 
-    private Finding OfLost(IGrouping<OrderMoment, TrackedOrder> orders)
+    private Finding OfDoubled(Hop hop)
+    {
+        var what = $"Doubled: the orders {Ids(_doubled)} have more than one effect.";
+        return IsHealthyRound
+            ? new(FailoverCause.Callbacks, what, "No fault has run yet. Count something that one order causes exactly once.")
+            : new(FailoverCause.Service, what, Trail(_doubled[0], hop), Remedies.OfDoubled(hop, facts));
+    }
+
+    private Finding OfLost(IGrouping<OrderMoment, TrackedOrder> orders, Hop hop)
     {
         var when = orders.Key switch
         {
             OrderMoment.BeforeOutage => " before the outage",
             OrderMoment.DuringOutage => " during the outage",
             OrderMoment.DuringElection => " during the election",
+            OrderMoment.AroundCrash => " around the crash",
             OrderMoment.WithoutSlaves => " while the slaves were down",
             _ => "",
         };
         var what = $"Lost: the orders {Ids(orders)} were accepted{when}, and have no effect after {SurvivalScope.Seconds(waited)}.";
-        if (_letters.Sum(static one => one.Count) >= Lost.Count)
-        {
-            return new(FailoverCause.DeadLetters, what,
-                $"The brokers have {DeadLetters}, so a handler used up its retries. Fix its error, or allow more retries.");
-        }
+        var trail = Trail(orders.First(), hop);
+        var areLetters = hop.Kind == HopKind.DeadLetter || (hop.Kind == HopKind.Unknown && _letters.Sum(static one => one.Count) >= Lost.Count);
+        if (areLetters)
+            return new(FailoverCause.DeadLetters, what, trail, $"The brokers have {DeadLetters}. Fix the handler's error, or allow more retries.");
 
-        if (orders.Key == OrderMoment.WithoutSlaves && facts.LoneMasters.Count > 0)
+        if (orders.Key == OrderMoment.WithoutSlaves && facts.LoneMasters.Count > 0 && hop.Kind is HopKind.Send or HopKind.Unknown)
         {
             return new(FailoverCause.Topology, what,
                 $"The topology lost them: {Names.List(facts.LoneMasters)} acknowledged messages without a slave. "
                     + "Use synchronous masters (2m-2s-sync), or leave out the round LostDisk.");
         }
 
-        var late = Unfinished is null ? "" : $" They may be only late, because {Unfinished}; then raise EffectTimeout.";
-        return new(IsHealthyRound ? FailoverCause.Callbacks : FailoverCause.Service, what, RemedyOf(orders.Key) + late);
+        if (IsHealthyRound && !ledger.Orders.Exists(static order => order.HadEffect))
+        {
+            return new(FailoverCause.Callbacks, what, trail,
+                "No fault has run yet. Check that place passes the id on, and that countEffects looks for the same id.");
+        }
+
+        var mayBeLate = Unfinished is not null && hop.Kind != HopKind.Unfinished;
+        var late = mayBeLate ? $" They may be only late, because {Unfinished}; then raise EffectTimeout." : "";
+        return new(FailoverCause.Service, what, trail, Remedies.OfLost(hop, orders.First(), facts) + late);
     }
 
-    private string RemedyOf(OrderMoment moment) => moment switch
-    {
-        OrderMoment.BeforeOutage =>
-            "The brokers had their messages. A handler must finish its work before it returns Success, and must not swallow a failed send.",
-        OrderMoment.DuringOutage => "No broker had their messages: a send failed unnoticed, or waited in memory. " + SafeSend,
-        OrderMoment.WithoutSlaves =>
-            "No broker acknowledged their messages: a send was one-way, or its exception or IsAcknowledged was ignored. " + SafeSend,
-        _ when IsHealthyRound => "No fault has run yet. Check that place passes the id on, and that countEffects looks for the same id.",
-        _ => "The cluster is healthy again. Look for a sender or consumer in the background that has ended at the fault.",
-    };
-
-    private sealed record Finding(FailoverCause Cause, string What, string Remedy);
+    /// <param name="Details">They end with the remedy.</param>
+    private sealed record Finding(FailoverCause Cause, string What, params string[] Details);
 }

@@ -12,7 +12,12 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
     private const string ContainerIdProperty = "container.id";
     private const int PauseTries = 5;
 
+    private List<int>? _processes;
     private List<int> _paused = [];
+
+    public IResource Service => service.Resource;
+
+    public string ReplicaId => service.ResourceId;
 
     private string? ContainerId =>
         service.Snapshot.Properties.FirstOrDefault(static one => one.Name == ContainerIdProperty)?.Value as string;
@@ -44,7 +49,17 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
     public async Task KillAsync()
     {
         if (ContainerId is { } id) await Program.RunAsync(["kill", id]).ConfigureAwait(false);
-        else Signal(Processes(), SystemProcesses.Current.Kill);
+        // The service itself is usually the child of a launcher.
+        else Signal([.. Enumerable.Reverse(Processes())], SystemProcesses.Current.Kill);
+    }
+
+    /// <summary>Empty for a container. Only the first call looks for them, which takes longer than a kill.</summary>
+    public List<int> Processes()
+    {
+        if (ContainerId is not null) return [];
+        var first = NodeProcessId.Of(service.Snapshot)
+            ?? throw new InvalidOperationException($"Aspire reports no process id of {service.Resource.Name}");
+        return _processes ??= SystemProcesses.Current.TreeOf(first);
     }
 
     private static void Signal(List<int> processes, Action<int> send)
@@ -60,13 +75,6 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
                 // It has ended, for example with its parent.
             }
         }
-    }
-
-    private List<int> Processes()
-    {
-        var first = NodeProcessId.Of(service.Snapshot)
-            ?? throw new InvalidOperationException($"Aspire reports no process id of {service.Resource.Name}");
-        return SystemProcesses.Current.TreeOf(first);
     }
 
     private async Task TellContainerAsync(string command, int tries)

@@ -1,24 +1,19 @@
 using System.Diagnostics;
-using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Messages;
+using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Runs the rounds of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>, and judges each before the next.</summary>
 internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 {
-    /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
-    private static readonly TimeSpan ShortestTimeToTopic = TimeSpan.FromSeconds(15);
-
     /// <summary>A much longer timeout overflows the timers.</summary>
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
     private readonly SurvivalScope _scope = stage.Scope;
+    private readonly List<string> _covered = [];
     private FailoverRounds _passed;
 
-    public static async Task<RocketMQFailoverReport> RunAsync(
-        SurvivalScope scope, Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects,
-        CancellationToken cancellationToken)
+    public static async Task<RocketMQFailoverReport> RunAsync(SurvivalScope scope, OrderCallbacks callbacks, CancellationToken cancellationToken)
     {
         ThrowIfInvalid(scope.Options);
         ThrowIfPrecious(scope.Cluster.Resource);
@@ -29,7 +24,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
             var held = Claim(scope.Cluster);
             try
             {
-                return await RunAsync(scope, services, new(scope, place, countEffects), either.Token).ConfigureAwait(false);
+                return await RunAsync(scope, services, new(scope, callbacks), either.Token).ConfigureAwait(false);
             }
             finally
             {
@@ -48,7 +43,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
             await brokers.UntilWritableAsync(token).ConfigureAwait(false);
             var start = await brokers.ReadAsync("the ends of the queues", static masters => TopicEnds.ReadAsync(masters), token)
                 .ConfigureAwait(false);
-            var stage = new SurvivalStage(scope, services, brokers, new(brokers, start), ledger, new(brokers));
+            var stage = new SurvivalStage(scope, services, brokers, new(brokers, start), ledger);
             return await new SurvivalCheck(stage, start).RunRoundsAsync(token).ConfigureAwait(false);
         }
     }
@@ -94,38 +89,62 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     private async Task<RocketMQFailoverReport> RunRoundsAsync(CancellationToken token)
     {
         var began = Stopwatch.GetTimestamp();
-        await RunRoundAsync(FailoverRounds.Healthy, PrepareAsync, token).ConfigureAwait(false);
-        var timeToTopic = ShortestTimeToTopic + Stopwatch.GetElapsedTime(began);
+        await RunRoundAsync(FailoverRounds.Healthy, new HealthyRound(stage).RunAsync, token).ConfigureAwait(false);
+        _scope.TimeToTopic += Stopwatch.GetElapsedTime(began);
+        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
         stage.Services.AreRestarted = true;
 
-        await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage, timeToTopic).RunAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage).RunAsync, token).ConfigureAwait(false);
         var election = new ElectionRound(stage);
         if (election.Applies) await RunRoundAsync(FailoverRounds.Outage, election.RunAsync, token).ConfigureAwait(false);
+        await RunCrashesAsync(token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.Redelivery, new RedeliveryRound(stage, start).RunAsync, token).ConfigureAwait(false);
-        await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage, timeToTopic).RunAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage).RunAsync, token).ConfigureAwait(false);
 
-        var placed = stage.Ledger.Orders.FindAll(static order => order.Moment != OrderMoment.Never);
+        var placed = stage.Ledger.Orders.FindAll(static order => order.IsBinding);
         var accepted = placed.Count(static order => order.IsAccepted);
-        return new() { Rounds = _passed, Accepted = accepted, NotAccepted = placed.Count - accepted, Notes = _scope.Notes };
+        return new()
+        {
+            Rounds = _passed,
+            Accepted = accepted,
+            NotAccepted = placed.Count - accepted,
+            Covered = [DescribePath(), .. _covered],
+            Notes = _scope.Notes,
+        };
+    }
+
+    /// <summary>Judges each crash by itself, so that a message never needs a retry for each of them.</summary>
+    private async Task RunCrashesAsync(CancellationToken token)
+    {
+        if (!IsChosen(FailoverRounds.Crash)) return;
+        foreach (var plan in await CrashPlan.ForEachServiceAsync(stage, token).ConfigureAwait(false))
+        {
+            while (!plan.IsDone) await RunRoundAsync(FailoverRounds.Crash, new CrashRound(stage, plan).RunAsync, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Notes a round that isn't.</summary>
+    private bool IsChosen(FailoverRounds round)
+    {
+        var isChosen = (_scope.Options.Rounds | FailoverRounds.Healthy).HasFlag(round);
+        if (!isChosen) _scope.Note($"The options leave out the round {round}.");
+        return isChosen;
     }
 
     /// <param name="runFault">Returns null when the round doesn't apply.</param>
     private async Task RunRoundAsync(FailoverRounds round, Func<CancellationToken, Task<RoundFacts?>> runFault, CancellationToken token)
     {
-        if (!(_scope.Options.Rounds | FailoverRounds.Healthy).HasFlag(round))
-        {
-            _scope.Note($"The options leave out the round {round}.");
-            return;
-        }
-
+        if (!IsChosen(round)) return;
         _scope.Say($"the round {round} begins");
         var began = Stopwatch.GetTimestamp();
         try
         {
+            var earlierOrders = stage.Ledger.Orders.Count;
             var before = await stage.Traffic.ReadEndsAsync(null, token).ConfigureAwait(false);
             if (await runFault(token).ConfigureAwait(false) is not { } facts) return;
             await stage.RestoreAsync().ConfigureAwait(false);
-            await new RoundJudge(stage, facts, before).RunAsync(token).ConfigureAwait(false);
+            await new RoundJudge(stage, facts, before, earlierOrders).RunAsync(token).ConfigureAwait(false);
+            if (round != FailoverRounds.Healthy) _covered.Add($"{round}: {facts.Story}");
         }
         catch (Exception e) when (e is not RocketMQFailoverException && !_scope.Stopping.IsCancellationRequested)
         {
@@ -138,9 +157,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 
     private async Task ThrowAfterRestoreAsync(FailoverRounds round, Exception failure, CancellationToken token)
     {
-        var report = token.IsCancellationRequested
-            ? ""
-            : await ApplicationReport.ReadAsync(_scope.Cluster.Resource, _scope.Host, DeliveryHold.Refusal).ConfigureAwait(false);
+        var report = token.IsCancellationRequested ? "" : await FaultNoise.ReportAsync(_scope).ConfigureAwait(false);
         try
         {
             if (round != FailoverRounds.Healthy) await stage.RestoreAsync().ConfigureAwait(false);
@@ -156,16 +173,10 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
         throw new InvalidOperationException($"The round {round} couldn't run: {failure.Message}{report}", failure);
     }
 
-    /// <summary>Waits for the services and their consumers. A new group may begin behind the messages that it finds.</summary>
-    private async Task<RoundFacts?> PrepareAsync(CancellationToken token)
+    private string DescribePath()
     {
-        await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
-        var groups = stage.Services.Running.SelectMany(service => ServiceConnections.ReferencesOf(service, _scope.Cluster.Resource))
-            .OfType<RocketMQConsumerGroupResource>().Select(static group => group.GroupName).ToHashSet();
-        var limit = SurvivalScope.TimeToJoin;
-        var absent = await _scope.TryUntilAsync(limit, () => stage.Brokers.WhyAbsentAsync(groups, token), token).ConfigureAwait(false);
-        if (absent is not null) _scope.Note($"After {SurvivalScope.Seconds(limit)}, {absent}. The rounds began without it.");
-        stage.Ledger.AddUnplaced();
-        return new(FailoverRounds.Healthy, "It places orders without any fault.");
+        var topics = stage.Traffic.Topics.ConvertAll(topic => $"{topic} from {ServiceRoles.Describe(stage.Roles.SendersOf(topic))}");
+        var groups = stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf);
+        return $"The orders passed the topics {Names.List(topics)}; and {(groups.Count == 0 ? "no group" : Names.List(groups))}.";
     }
 }

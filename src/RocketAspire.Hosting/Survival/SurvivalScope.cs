@@ -15,7 +15,7 @@ internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvi
     /// <summary>Outlasts three retries (100 s), and the locks or pops of a crashed consumer (80 s).</summary>
     private static readonly TimeSpan ShortestEffectTimeout = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     public RocketMQClusterHandle Cluster => cluster;
 
@@ -27,6 +27,9 @@ internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvi
     public CancellationToken Stopping { get; } = HostTask.StoppingOf(host);
 
     public List<string> Notes { get; } = [];
+
+    /// <summary>How long an order may take to reach a topic. The time that the healthy round has needed is added to it.</summary>
+    public TimeSpan TimeToTopic { get; set; } = TimeSpan.FromSeconds(15);
 
     public TimeSpan EffectTimeout => options.EffectTimeout ?? AtLeast(ShortestEffectTimeout);
 

@@ -1,16 +1,25 @@
+using Aspire.Hosting.ApplicationModel;
+
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>The parts that the rounds of one check work with.</summary>
-internal sealed record SurvivalStage(
-    SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger, DeliveryHold Hold)
+internal sealed record SurvivalStage(SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger)
 {
+    public DeliveryHold Hold { get; } = new(Brokers);
+
+    public AnswerHold Answers { get; } = new(Scope, Brokers);
+
+    public ServiceRoles Roles { get; } = new(Scope, Services);
+
+    public BacklogBuilder Backlog => field ??= new(this);
+
     /// <summary>Ends each fault that a round has begun. It changes nothing in an application that runs.</summary>
     /// <remarks>A step that fails doesn't keep the others from running. The first failure is thrown at the end.</remarks>
     public async Task RestoreAsync()
     {
         Func<Task>[] steps =
         [
-            Services.ResumeAsync, Brokers.StartAllAsync, () => Hold.ReleaseAsync(Scope.Stopping),
+            Services.ResumeAsync, Answers.ReleaseAsync, Brokers.StartAllAsync, () => Hold.ReleaseAsync(Scope.Stopping),
             () => Services.UntilRunningAsync(Scope.Stopping),
         ];
         List<Task> done = [];
@@ -39,4 +48,14 @@ internal sealed record RoundFacts(FailoverRounds Round, string Story)
 
     /// <summary>The masters that acknowledged a message while their slaves were down.</summary>
     public IReadOnlyList<string> LoneMasters { get; init; } = [];
+
+    public IReadOnlyList<IResource> Crashed { get; init; } = [];
+
+    /// <summary>The group whose service has died right after an acknowledgement.</summary>
+    public ActiveGroup? Acknowledged { get; init; }
+
+    /// <summary>The send whose answer a service has died without.</summary>
+    public UnansweredSend? Unanswered { get; init; }
+
+    public static RoundFacts OfEarlyEffects(FailoverRounds round) => new(round, "The brokers held all deliveries back.") { HasEarlyEffects = true };
 }

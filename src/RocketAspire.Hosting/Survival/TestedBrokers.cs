@@ -77,6 +77,19 @@ internal sealed class TestedBrokers : IAsyncDisposable
         }
     }
 
+    /// <returns>Null when the group has finished all messages of its topics, including retries and pops.</returns>
+    public async Task<string?> WhyUnfinishedAsync(ActiveGroup group, CancellationToken token)
+    {
+        foreach (var topic in group.Topics)
+        {
+            var left = await Messages.BacklogAsync(topic, group.Name, token).ConfigureAwait(false);
+            if (left.Gap is not null) return $"group {group.Name} in topic {topic}: {left.Gap}";
+            if (left.Count > 0) return $"group {group.Name} hasn't finished {left.Count} messages of topic {topic}";
+        }
+
+        return null;
+    }
+
     /// <inheritdoc cref="UntilAsync" path="/exception"/>
     public async Task<T> ReadAsync<T>(string what, Func<List<BrokerReading>, Task<T>> readMasters, CancellationToken token)
     {

@@ -82,22 +82,36 @@ internal sealed class TestedServices : IAsyncDisposable
         await Task.WhenAll(paused.Select(static service => service.ResumeAsync())).ConfigureAwait(false);
     }
 
-    /// <summary>Kills all but the spared ones, and returns when Aspire has seen their end.</summary>
-    /// <returns>Their names.</returns>
-    public async Task<List<string>> CrashAsync()
-    {
-        var victims = Replicas.FindAll(replica => IsRunning(replica) && !IsSpared(replica.Resource));
-        _crashed.UnionWith(victims.Select(static victim => victim.ResourceId));
-        await Task.WhenAll(victims.Select(victim => SignalsOf(victim).KillAsync())).ConfigureAwait(false);
-        await _scope.UntilAsync("the services to crash", _scope.Cluster.WaitTimeout, WhyAliveAsync, _scope.Stopping).ConfigureAwait(false);
-        return [.. victims.Select(static victim => victim.Resource.Name).Distinct().Order(StringComparer.Ordinal)];
+    /// <summary>Whether another program of the AppHost may call this one.</summary>
+    public bool IsReferenced(IResource service) => ApplicationReport.ProgramsOf(_scope.Host).Except([service])
+        .SelectMany(static program => program.Annotations.OfType<ResourceRelationshipAnnotation>())
+        .Any(relation => relation.Resource == service && relation.Type == "Reference");
 
-        Task<string?> WhyAliveAsync()
-        {
-            var alive = victims.Find(victim => StateOf(victim.ResourceId)?.Snapshot.HasEnded == false);
-            return Task.FromResult(alive is null ? null : $"{alive.Resource.Name} still runs");
-        }
+    /// <summary>The processes of the running replicas.</summary>
+    public IEnumerable<(int Id, IResource Service)> Processes() =>
+        Aim(static _ => true).SelectMany(static replica => replica.Processes(), static (replica, id) => (id, replica.Service));
+
+    /// <summary>Finds the running replicas of these services and their processes, so that <see cref="KillAsync"/> is quick.</summary>
+    public List<ServiceSignals> Aim(Func<IResource, bool> isVictim)
+    {
+        List<ServiceSignals> victims = [.. Replicas.Where(replica => IsRunning(replica) && isVictim(replica.Resource)).Select(SignalsOf)];
+        victims.ForEach(static victim => victim.Processes());
+        return victims;
     }
+
+    public Task KillAsync(List<ServiceSignals> victims)
+    {
+        _crashed.UnionWith(victims.Select(static victim => victim.ReplicaId));
+        return Task.WhenAll(victims.Select(static victim => victim.KillAsync()));
+    }
+
+    /// <summary>Returns when Aspire has seen their end.</summary>
+    public Task UntilEndedAsync(List<ServiceSignals> victims) =>
+        _scope.UntilAsync("the services to crash", _scope.Cluster.WaitTimeout, () =>
+        {
+            var alive = victims.Find(victim => StateOf(victim.ReplicaId)?.Snapshot.HasEnded == false);
+            return Task.FromResult(alive is null ? null : $"{alive.Service.Name} still runs");
+        }, _scope.Stopping);
 
     public async ValueTask DisposeAsync()
     {

@@ -38,8 +38,8 @@ internal sealed class TopicEnds
         return [.. queues.Select(queue => queue.From(before.Find(one => one.Id == queue.Id)?.End)).Where(static part => part.Count > 0)];
     }
 
-    public long CountSince(TopicEnds earlier, string topic) =>
-        _queues.Keys.Where(key => key.Topic == topic).Sum(key => Since(earlier, key.Broker, topic).Sum(static part => part.Count));
+    public long EndOf(string broker, string topic, int queueId) =>
+        _queues.GetValueOrDefault((broker, topic))?.Find(queue => queue.Id == queueId)?.End ?? 0;
 
     /// <summary>The topics that have new messages, with their number.</summary>
     public List<(string Topic, long Count)> NewSince(TopicEnds earlier)

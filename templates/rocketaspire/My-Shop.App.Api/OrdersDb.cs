@@ -13,6 +13,9 @@ public sealed class CustomerOrder
 
     public string? TrackingNumber { get; set; }
 
+    /// <summary>How many parcels the worker has reported. More than one means that it has shipped the order twice.</summary>
+    public int Parcels { get; set; }
+
     /// <summary>If two requests cancel the order concurrently, only one of them can save.</summary>
     [ConcurrencyCheck]
     public bool IsCancelled { get; set; }

@@ -54,6 +54,8 @@ app.MapDelete("/orders/{id:int}", async (int id, OrdersDb db, CancellationToken 
 });
 
 app.MapGet("/orders/{id:int}", async (int id, OrdersDb db, CancellationToken token) =>
-    await db.Orders.FindAsync([id], token) is { } order ? Results.Ok(new { id, order.State, order.TrackingNumber }) : Results.NotFound());
+    await db.Orders.FindAsync([id], token) is { } order
+        ? Results.Ok(new { id, order.State, order.TrackingNumber, order.Parcels })
+        : Results.NotFound());
 
 app.Run();

@@ -11,6 +11,7 @@ public sealed class ShipmentHandler(OrdersDb db) : IRocketMQMessageHandler<Order
     {
         var order = await db.Orders.SingleAsync(order => order.Id == shipped.Id, token);
         order.TrackingNumber = shipped.TrackingNumber;
+        order.Parcels++;
         return ConsumeResult.Success;
     }
 

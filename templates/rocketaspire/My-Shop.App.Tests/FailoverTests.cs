@@ -2,9 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Aspire.Hosting;
 using Aspire.Hosting.Testing;
-using Microsoft.EntityFrameworkCore;
 using My_Shop.App.Contracts;
-using My_Shop.App.Worker;
 using RocketAspire.Hosting;
 
 namespace My_Shop.App.Tests;
@@ -22,9 +20,8 @@ public sealed class FailoverTests
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
         using var api = app.CreateHttpClient("api");
-        var rocketmq = app.GetRocketMQ();
 
-        var report = await rocketmq.AssertSurvivesFailoverAsync(PlaceAsync, CountParcelsAsync, cancellationToken: token);
+        var report = await app.GetRocketMQ().AssertSurvivesFailoverAsync(PlaceAsync, CountParcelsAsync, cancellationToken: token);
 
         TestContext.Current.TestOutputHelper?.WriteLine(report.ToString());
 
@@ -34,21 +31,15 @@ public sealed class FailoverTests
             return response.IsSuccessStatusCode;
         }
 
-        // A parcel counts when the API shows it, so that a lost message of the worker fails the test too.
+        // The API learns of a parcel last, so this count covers the whole path of an order.
         async Task<int> CountParcelsAsync(int id, CancellationToken token)
         {
             using var response = await api.GetAsync($"/orders/{id}", token);
             if (response.StatusCode == HttpStatusCode.NotFound) return 0;
             var order = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<OrderState>(token);
-            if (order?.State != "shipped") return 0;
-
-            var options = new DbContextOptionsBuilder<ShippingDb>();
-            if (builder.Configuration["ConnectionStrings:worker"] is { } server) options.UseNpgsql(server);
-            else options.UseSqlite($"Data Source=\"{Path.Combine(rocketmq.Resource.DataPath, "worker.db")}\";Pooling=false");
-            await using var db = new ShippingDb(options.Options);
-            return await db.Parcels.CountAsync(parcel => parcel.OrderId == id, token);
+            return order!.Parcels;
         }
     }
 
-    private sealed record OrderState(string State);
+    private sealed record OrderState(int Parcels);
 }

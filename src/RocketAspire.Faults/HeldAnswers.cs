@@ -1,0 +1,61 @@
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Faults;
+
+/// <summary>Lets a broker store the sends to one topic, and keeps its answers back. A sender that dies meanwhile never hears.</summary>
+internal sealed class HeldAnswers
+{
+    private Hold? _hold;
+
+    /// <summary>How many sends have been stored without an answer; null while no topic is held.</summary>
+    public int? Count => Volatile.Read(ref _hold)?.Count;
+
+    /// <summary>Sends the answers that have waited so far.</summary>
+    /// <param name="topic">Null ends the fault.</param>
+    public void Set(string? topic) => Interlocked.Exchange(ref _hold, topic is null ? null : new(topic))?.End();
+
+    public IRequestProcessor Wrap(IRequestProcessor processor) =>
+        processor.Code is RequestCode.SendMessage or RequestCode.SendMessageV2 or RequestCode.SendBatchMessage
+            ? new Holding(this, processor)
+            : processor;
+
+    private sealed class Hold(string topic)
+    {
+        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
+
+        public bool Covers(RemotingCommand request) =>
+            !request.IsOneway && SendMessageRequestHeader.TryRead(request, out var header, out _) && header.Topic == topic;
+
+        public async ValueTask<RemotingCommand?> DelayAsync(ValueTask<RemotingCommand?> storing, CancellationToken connectionClosed)
+        {
+            var answer = await storing.ConfigureAwait(false);
+            if (answer?.Code != ResponseCode.Success) return answer;
+            Interlocked.Increment(ref _count);
+            await _ended.Task.WaitAsync(connectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return answer;
+        }
+
+        public void End() => _ended.SetResult();
+    }
+
+    private sealed class Holding(HeldAnswers answers, IRequestProcessor inner) : IRequestProcessor
+    {
+        public int Code => inner.Code;
+
+        public bool KeepsBody => inner.KeepsBody;
+
+        public ValueTask<RemotingCommand?> ProcessAsync(
+            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
+        {
+            var hold = Volatile.Read(ref answers._hold);
+            return hold?.Covers(request) == true
+                ? hold.DelayAsync(inner.ProcessAsync(connection, request, cancellationToken), cancellationToken)
+                : inner.ProcessAsync(connection, request, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Messages;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>Notices within milliseconds that one service has acknowledged a further message of a group.</summary>
+/// <remarks>
+/// A consumer with queues commits only every few seconds, when work that it has put off is long done. So the watch asks the members, and
+/// <see cref="Progress"/> commits for them. A pop is acknowledged at once, and the brokers show when none is left.
+/// </remarks>
+/// <param name="mark">The ends of the group's queues before its backlog.</param>
+internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource service, ActiveGroup group, TopicEnds mark)
+{
+    private long _lastBegan = Stopwatch.GetTimestamp();
+    private long _finished;
+
+    public GroupProgress Progress { get; } = new(group, mark);
+
+    /// <returns>A timestamp before the new acknowledgement; null without one.</returns>
+    public async Task<long?> ReadAsync(CancellationToken token)
+    {
+        var began = Stopwatch.GetTimestamp();
+        var isNew = false;
+        var failure = await stage.Brokers.AskAsync(async reading =>
+        {
+            var masters = TestedBrokers.MastersOf(reading);
+            isNew = await (group.ReportsOffsets ? AskMembersAsync(masters) : AskBrokersAsync(masters, token)).ConfigureAwait(false);
+            return null;
+        }, token).ConfigureAwait(false);
+        if (failure is not null) return null;
+        var before = Interlocked.Exchange(ref _lastBegan, began);
+        return isNew ? before : null;
+    }
+
+    private async Task<bool> AskMembersAsync(List<BrokerReading> masters)
+    {
+        var questions = masters.SelectMany(_ => group.Topics, (master, topic) => GroupPosition.TryAskStatusAsync(master, topic, group.Name));
+        var answers = await Task.WhenAll(questions).ConfigureAwait(false);
+        var isNew = false;
+        foreach (var (clientId, offsets) in answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []))
+        {
+            var isOfOtherService = (stage.Roles.OfClient(clientId) ?? service) != service;
+            if (isOfOtherService) continue;
+            foreach (var (queue, offset) in offsets) isNew |= Progress.Advance(queue.BrokerName, queue.Topic, queue.QueueId, offset);
+        }
+
+        return isNew;
+    }
+
+    private async Task<bool> AskBrokersAsync(List<BrokerReading> masters, CancellationToken token)
+    {
+        var ends = await TopicEnds.ReadAsync(masters, group.Topics).ConfigureAwait(false);
+        var stored = ends.NewSince(mark).Sum(static topic => topic.Count);
+        if (stored <= _finished) return false;
+        if (await stage.Brokers.WhyUnfinishedAsync(group, token).ConfigureAwait(false) is not null) return false;
+        _finished = stored;
+        return true;
+    }
+}

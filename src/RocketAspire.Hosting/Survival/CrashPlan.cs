@@ -1,0 +1,80 @@
+using Aspire.Hosting.ApplicationModel;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>The moments at which one service has yet to die. One crash can serve a send, an acknowledgement and the downtime.</summary>
+internal sealed class CrashPlan
+{
+    /// <summary>A handler that saves each second has kept a message in memory for so long in 19 cases of 20, and usually far longer.</summary>
+    private static readonly TimeSpan Prompt = TimeSpan.FromMilliseconds(50);
+
+    private readonly Queue<string> _topics;
+    private readonly Queue<ActiveGroup> _groups;
+    private bool _wasLate;
+
+    private CrashPlan(IResource service, IEnumerable<string> topics, IEnumerable<ActiveGroup> groups) =>
+        (Service, _topics, _groups) = (service, new(topics), new(groups));
+
+    public IResource Service { get; }
+
+    /// <summary>The topic of the next send to die after; null when none is left.</summary>
+    public string? Topic => _topics.TryPeek(out var topic) ? topic : null;
+
+    /// <summary>The group of the next acknowledgement to die after; null when none is left.</summary>
+    public ActiveGroup? Group => _groups.TryPeek(out var group) ? group : null;
+
+    /// <summary>How old that acknowledgement may be. A machine that was too slow once gets any time.</summary>
+    public TimeSpan Tolerance => _wasLate ? TimeSpan.MaxValue : Prompt;
+
+    /// <summary>Whether the other services have met this one's absence.</summary>
+    public bool WasMissed { get; set; }
+
+    public bool IsDone => WasMissed && Topic is null && Group is null;
+
+    /// <summary>Returns a plan for each service that may crash, and notes each moment that none of them has.</summary>
+    public static async Task<List<CrashPlan>> ForEachServiceAsync(SurvivalStage stage, CancellationToken token)
+    {
+        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
+        foreach (var group in stage.Traffic.Groups.Where(group => stage.Roles.ConsumersOf(group).Count == 0))
+            stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because no service of the AppHost runs it.");
+        List<CrashPlan> plans = [];
+        foreach (var service in stage.Services.All.Intersect(stage.Services.Running))
+        {
+            if (stage.Services.IsSpared(service)) stage.Scope.Note($"The options spare {service.Name} in the round Crash.");
+            else plans.Add(new(service, TopicsOf(stage, service), GroupsOf(stage, service)));
+        }
+
+        return plans;
+    }
+
+    public void EndSend() => _topics.Dequeue();
+
+    public void EndAcknowledgement()
+    {
+        _groups.Dequeue();
+        _wasLate = false;
+    }
+
+    public void NoteLateness() => _wasLate = true;
+
+    private static List<string> TopicsOf(SurvivalStage stage, IResource service)
+    {
+        var topics = stage.Traffic.Topics.Where(topic => stage.Roles.SendersOf(topic).Contains(service)).ToList();
+        if (topics.Count == 0 || stage.Answers.IsPossible) return topics;
+        stage.Scope.Note(
+            $"{service.Name} didn't crash between a stored send and its answer, because these brokers can't hold an answer back. "
+            + "The embedded engine and synchronous masters can.");
+        return [];
+    }
+
+    private static List<ActiveGroup> GroupsOf(SurvivalStage stage, IResource service)
+    {
+        var groups = stage.Traffic.Groups.FindAll(group => stage.Roles.ConsumersOf(group).Contains(service));
+        foreach (var group in groups.Where(Broadcasts))
+            stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because no broker records those of a broadcast.");
+        groups.RemoveAll(Broadcasts);
+        return groups;
+
+        static bool Broadcasts(ActiveGroup group) => group.Kind == ConsumerKind.Broadcast;
+    }
+}

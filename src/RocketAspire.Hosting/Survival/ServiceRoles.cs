@@ -1,0 +1,78 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Connections;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>
+/// Learns which services run a group and which send to a topic. Apache's clients and ours put their process id into their own id and into
+/// those of their messages. Where that shows nothing, as in a container, each service with a fitting reference counts.
+/// </summary>
+internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices services)
+{
+    private readonly Dictionary<int, IResource> _processes = [];
+    private readonly HashSet<(string Group, IResource Service)> _consumers = [];
+    private readonly HashSet<(string Topic, IResource Service)> _senders = [];
+
+    /// <summary>Writes "api", or "api or worker".</summary>
+    public static string Describe(IEnumerable<IResource> candidates) => string.Join(" or ", candidates.Select(static one => one.Name));
+
+    public async Task LearnAsync(OrderTraffic traffic, CancellationToken token)
+    {
+        foreach (var (id, service) in services.Processes()) _processes[id] = service;
+        await traffic.DiscoverAsync(token).ConfigureAwait(false);
+        foreach (var group in traffic.Groups)
+            _consumers.UnionWith(group.ClientIds.Select(OfClient).OfType<IResource>().Select(service => (group.Name, service)));
+        foreach (var (topic, id) in await traffic.ReadLatestIdsAsync(token).ConfigureAwait(false))
+        {
+            if (OfMessage(id) is { } service) _senders.Add((topic, service));
+        }
+    }
+
+    /// <summary>Empty when only the test's own process runs the group.</summary>
+    public List<IResource> ConsumersOf(ActiveGroup group)
+    {
+        var known = services.All.FindAll(service => _consumers.Contains((group.Name, service)));
+        var runsInTest = group.ClientIds.Any(static id => ProcessOfClient(id) == Environment.ProcessId);
+        if (known.Count > 0 || runsInTest) return known;
+        return Referring(target => target is RocketMQConsumerGroupResource declared && declared.GroupName == group.Name);
+    }
+
+    public HopGroup NameOf(ActiveGroup group) => new(group.Name, group.Topics, ConsumersOf(group).ConvertAll(static one => one.Name));
+
+    public List<IResource> SendersOf(string topic)
+    {
+        var known = services.All.FindAll(service => _senders.Contains((topic, service)));
+        if (known.Count > 0) return known;
+        return Referring(target => target is RocketMQTopicResource declared && declared.TopicName == topic);
+    }
+
+    /// <summary>Null when the id names no process of a service.</summary>
+    public IResource? OfClient(string clientId) => ProcessOfClient(clientId) is { } id ? _processes.GetValueOrDefault(id) : null;
+
+    /// <inheritdoc cref="OfClient"/>
+    public IResource? OfMessage(string messageId)
+    {
+        if (MessageId().Match(messageId) is not { Success: true } match) return null;
+        var lowBits = ushort.Parse(match.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        return _processes.FirstOrDefault(process => unchecked((ushort)process.Key) == lowBits).Value;
+    }
+
+    private static int? ProcessOfClient(string clientId) =>
+        ClientId().Match(clientId) is { Success: true } match ? int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
+
+    [GeneratedRegex("@([0-9]{1,9})[#@]")]
+    private static partial Regex ClientId();
+
+    /// <summary>An address of IPv4 or IPv6, two bytes of the process id, and ten further bytes.</summary>
+    [GeneratedRegex("^(?:[0-9A-F]{8}|[0-9A-F]{32})([0-9A-F]{4})[0-9A-F]{20}$")]
+    private static partial Regex MessageId();
+
+    private List<IResource> Referring(Func<IResource, bool> isTarget)
+    {
+        var cluster = scope.Cluster.Resource;
+        var referring = services.All.FindAll(service => ServiceConnections.ReferencesOf(service, cluster).Any(isTarget));
+        return referring.Count > 0 ? referring : services.All;
+    }
+}
