@@ -66,6 +66,9 @@ internal abstract class SystemFiles
     /// <returns>False when its file system has no sparse files, as exFAT and HFS+.</returns>
     public abstract bool TryMakeSparse(SafeFileHandle file, string path);
 
+    /// <summary>Returns the end of the hole at this offset, or the offset itself where the system shows no hole.</summary>
+    public virtual long SkipHole(SafeFileHandle file, long offset) => offset;
+
     /// <summary>Returns when the file's content and length are on the device.</summary>
     public virtual void Flush(SafeFileHandle file, string path) => RandomAccess.FlushToDisk(file);
 

@@ -37,7 +37,7 @@ internal static class SparseStoreCopy
             var read = block.AsSpan(0, RandomAccess.Read(reader, block, offset));
             if (read.IsEmpty) throw new EndOfStreamException($"{source.FullName} has changed during its copy");
             if (read.ContainsAnyExcept((byte)0)) RandomAccess.Write(writer, read, offset);
-            offset += read.Length;
+            offset = SystemFiles.Current.SkipHole(reader, offset + read.Length);
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class ApplicationReport
                 [.. cluster.Notices.Timeline, $"now: {problems ?? "all nodes are well"}"]);
     }
 
-    /// <param name="when">Follows the name of each service.</param>
+    /// <param name="when">Empty, or which earlier run the log is of. It follows the name of each service.</param>
     public static async Task<string> ErrorsAsync(IEnumerable<IResource> programs, IServiceProvider services, string when, string[] ignored)
     {
         var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services, when, ignored))).ConfigureAwait(false);
@@ -42,7 +42,8 @@ internal static class ApplicationReport
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(program.Name, out var current);
         if (current?.Snapshot.IsHidden == true) return "";
         List<string> lines = [];
-        if (current?.Snapshot is { } shown && !shown.IsRunning)
+        var isOfEarlierRun = when.Length > 0;
+        if (!isOfEarlierRun && current?.Snapshot is { } shown && !shown.IsRunning)
             lines.Add($"Its state is {shown.State?.Text}{(shown.ExitCode is { } code ? $", with exit code {code}" : "")}.");
         try
         {

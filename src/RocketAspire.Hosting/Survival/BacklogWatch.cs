@@ -32,8 +32,11 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, Topic
     /// <summary>Whether a member has fetched a message of the backlog.</summary>
     public bool IsMet => _sinceMet is not null;
 
-    /// <summary>Whether the handlers have finished or failed each message, or have had the time for a failing send.</summary>
-    public bool IsOver => _sinceMet is not null && (Failures >= Unfinished || _sinceMet.HasPassed());
+    /// <summary>Whether the handlers have finished or failed each message.</summary>
+    public bool IsDone => IsMet && Failures >= Unfinished;
+
+    /// <summary>Whether they are done, or have had the time for a failing send.</summary>
+    public bool IsOver => IsDone || _sinceMet?.HasPassed() == true;
 
     public long Failures => _failures.Values.Sum(static topic => Math.Max(0, topic.Last - topic.First));
 

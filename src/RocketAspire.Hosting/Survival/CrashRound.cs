@@ -58,7 +58,6 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
 
         await stage.RestoreAsync().ConfigureAwait(false);
         await flow.DisposeAsync().ConfigureAwait(false);
-        await downtime.Requests.ConfigureAwait(false);
         return Conclude(age, downtime) with { EarlierErrors = errors };
     }
 

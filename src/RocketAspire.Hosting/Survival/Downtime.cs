@@ -1,72 +1,84 @@
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Keeps a crashed service down until the others have met that with new orders and with the backlog of their groups.</summary>
 internal sealed class Downtime(SurvivalStage stage, IResource dead)
 {
-    private readonly List<string> _met = [];
+    private readonly List<string> _groups = [];
+    private bool _hasOrders;
 
     public bool HasRun { get; private set; }
 
-    /// <summary>The new orders. Those that the dead service takes itself may end only after its start.</summary>
-    public Task Requests { get; private set; } = Task.CompletedTask;
-
     /// <summary>Empty, or a blank and a sentence.</summary>
-    public string Story => _met.Count == 0 ? "" : $" It stayed down for {string.Join(" and for ", _met)}.";
+    public string Story => (_groups.Count > 0, _hasOrders) switch
+    {
+        (true, true) => $" It stayed down for new orders and for the handlers of group {Names.List(_groups)}.",
+        (true, false) => $" It stayed down for the handlers of group {Names.List(_groups)}.",
+        (false, true) => " It stayed down for new orders.",
+        _ => "",
+    };
 
     /// <param name="marks">The held groups of the other services, with the ends of their queues before the backlog.</param>
     public async Task RunAsync(IEnumerable<KeyValuePair<ActiveGroup, TopicEnds>> marks, CancellationToken token)
     {
         HasRun = true;
+        var parked = new ParkedCalls(dead);
+        await using (parked.ConfigureAwait(false)) await MeetAsync(marks, token).ConfigureAwait(false);
+    }
+
+    private async Task MeetAsync(IEnumerable<KeyValuePair<ActiveGroup, TopicEnds>> marks, CancellationToken token)
+    {
         var ends = await stage.Traffic.ReadEndsAsync(stage.Traffic.Topics, token).ConfigureAwait(false);
         List<BacklogWatch> watches = [.. marks.Select(mark => new BacklogWatch(stage.Scope, mark.Key, mark.Value, ends, stage.Scope.Cluster.Groups))];
         // The first reading has the failures before the crash.
         await ReadAsync(watches, token).ConfigureAwait(false);
         await stage.Hold.ReleaseOnMastersAsync(watches.ConvertAll(static watch => watch.Group), token).ConfigureAwait(false);
-        if (MayGetRequests()) Requests = stage.Ledger.PlaceBatchAsync(OrderMoment.AroundCrash, token, size: 3);
-
-        await FollowHandlersAsync(watches, token).ConfigureAwait(false);
-        await Requests.ConfigureAwait(false);
-        if (MayGetRequests()) _met.Add("new orders");
+        await Task.WhenAll(FollowHandlersAsync(watches, token), PlaceAsync(token)).ConfigureAwait(false);
     }
 
-    /// <summary>An order for the dead service itself would test only the test's client, unless another program passes it on.</summary>
-    private bool MayGetRequests()
+    private async Task PlaceAsync(CancellationToken token)
     {
+        // An order for the dead service itself would test only the test's client, unless another program passes it on.
         var takesOrders = stage.Traffic.Topics is [var first, ..] && stage.Roles.SendersOf(first).SequenceEqual([dead]);
-        return !takesOrders || stage.Services.IsReferenced(dead);
+        if (takesOrders && !stage.Services.IsReferenced(dead)) return;
+        // The last order of the flow may still be open, and the test expects four calls at most.
+        await stage.Ledger.PlaceBatchAsync(OrderMoment.AroundCrash, token, size: 3).ConfigureAwait(false);
+        _hasOrders = true;
     }
 
     private async Task FollowHandlersAsync(List<BacklogWatch> watches, CancellationToken token)
     {
-        var (toMeet, toFail) = (stage.Scope.Begin(stage.Scope.TimeToTopic), stage.Scope.Begin(stage.Scope.Options.CallTimeout));
+        var limit = stage.Scope.Options.CallTimeout;
         var open = watches.ToList();
-        List<string> met = [];
-        while (open.Count > 0)
+        await stage.Scope.TryUntilAsync(limit, WhyOpenAsync, token).ConfigureAwait(false);
+        _groups.AddRange(watches.Except(open).Select(static watch => watch.Group.Name));
+        foreach (var watch in open)
         {
-            await SurvivalScope.PauseAsync(token);
+            stage.Scope.Note(
+                $"Group {watch.Group.Name} neither finished nor failed its messages in the {SurvivalScope.Seconds(limit)} for which "
+                + $"{dead.Name} was down. If its handler waits longer for a call, raise CallTimeout to test that call's failure.");
+        }
+
+        async Task<string?> WhyOpenAsync()
+        {
             await ReadAsync(open, token).ConfigureAwait(false);
             foreach (var watch in open.ToList())
             {
-                var isOver = await IsOverAsync(watch, toFail, token).ConfigureAwait(false);
-                var isAbsent = watch.Group.ReportsOffsets && !watch.IsMet && toMeet.HasPassed();
-                if (isOver) met.Add(watch.Group.Name);
-                else if (isAbsent) stage.Scope.Note($"Group {watch.Group.Name} fetched no message while {dead.Name} was down.");
-                if (isOver || isAbsent) open.Remove(watch);
+                if (await IsOverAsync(watch, token).ConfigureAwait(false)) open.Remove(watch);
             }
-        }
 
-        if (met.Count > 0) _met.Add($"the handlers of group {Names.List(met)}");
+            return open.FirstOrDefault()?.Group.Name;
+        }
     }
 
     /// <summary>A pop moves the offset before its handler runs. So only the brokers show its end, and only the members its failure.</summary>
-    private async Task<bool> IsOverAsync(BacklogWatch watch, WaitLimit toFail, CancellationToken token)
+    private async Task<bool> IsOverAsync(BacklogWatch watch, CancellationToken token)
     {
-        if (watch.Group.ReportsOffsets) return watch.IsOver;
-        if (watch.Failures > 0 || toFail.HasPassed()) return true;
-        return await stage.Brokers.WhyUnfinishedAsync(watch.Group, token).ConfigureAwait(false) is null;
+        if (watch.Group.ReportsOffsets) return watch.IsDone;
+        return watch.Failures > 0 || await stage.Brokers.WhyUnfinishedAsync(watch.Group, token).ConfigureAwait(false) is null;
     }
 
     private Task ReadAsync(List<BacklogWatch> watches, CancellationToken token) =>

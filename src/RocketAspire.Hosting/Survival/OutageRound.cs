@@ -48,10 +48,10 @@ internal sealed class OutageRound(SurvivalStage stage)
 
         var victims = stage.Services.Aim(service => !stage.Services.IsSpared(service));
         await stage.Services.KillAsync(victims).ConfigureAwait(false);
-        await stage.Services.UntilEndedAsync(victims).ConfigureAwait(false);
+        // A killed process sends nothing, also before Aspire has seen its end.
+        await Task.WhenAll(stage.Services.UntilEndedAsync(victims), stage.Brokers.StartAllAsync()).ConfigureAwait(false);
         var crashed = stage.Services.All.FindAll(service => victims.Exists(victim => victim.Service == service));
         var errors = await FaultNoise.ErrorsBeforeCrashAsync(_scope, crashed).ConfigureAwait(false);
-        await stage.Brokers.StartAllAsync().ConfigureAwait(false);
         foreach (var watch in watches) await watch.Progress.CommitAsync(stage.Brokers, token).ConfigureAwait(false);
         var names = Names.List(crashed.ConvertAll(static service => service.Name));
         var story = crashed.Count == 0 ? Story : $"{Story} Then {names} crashed, and all started again.";

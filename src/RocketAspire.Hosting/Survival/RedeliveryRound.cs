@@ -11,6 +11,11 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
 {
     private const string Story = "The brokers delivered all handled messages a second time, as they can after each failover or crash.";
 
+    /// <summary>Enough to reach the 8 queues of a usual topic three times.</summary>
+    private const int MostBatches = 6;
+
+    private static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(300);
+
     /// <returns>Null when the round doesn't apply.</returns>
     public async Task<RoundFacts?> RunAsync(CancellationToken token)
     {
@@ -31,6 +36,7 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
         await UntilEachAsync("to take its reset", groups, ResetAsync, token).ConfigureAwait(false);
         await UntilEachAsync("to go back", groups, WhyNotBackAsync, token).ConfigureAwait(false);
         await stage.Hold.ReleaseAsync(token).ConfigureAwait(false);
+        await WakeQueuesAsync(() => AskEachAsync(groups, WhyNotAtEndAsync, token), token).ConfigureAwait(false);
         return new(FailoverRounds.Redelivery, Story) { WhyUnfinished = ask => AskEachAsync(groups, WhyNotAtEndAsync, ask) };
 
         async Task<string?> WhyNotAheadAsync(List<BrokerReading> masters, string group, string topic)
@@ -66,6 +72,20 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// RocketMQ 5 tells a consumer of its reset only when a waiting pull ends, and the next pull carries its progress. New orders end both
+    /// at once, where the timers would need 20 s.
+    /// </summary>
+    private async Task WakeQueuesAsync(Func<Task<string?>> whyUnfinished, CancellationToken token)
+    {
+        for (var batches = 0; batches < MostBatches; batches++)
+        {
+            if (await whyUnfinished().ConfigureAwait(false) is null) return;
+            await stage.Ledger.PlaceBatchAsync(OrderMoment.Healthy, token).ConfigureAwait(false);
+            await Task.Delay(BatchInterval, token).ConfigureAwait(false);
+        }
     }
 
     private Task<string?> AskEachAsync(List<ActiveGroup> groups, TopicCheck check, CancellationToken token) =>

@@ -47,7 +47,8 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
         var absent = stage.Traffic.Groups.Select(static group => group.Name).ToHashSet();
         var finished = new HashSet<ActiveGroup>();
-        var looks = 0;
+        // Without a fault, no handler leaves a second message.
+        var looks = facts.Round == FailoverRounds.Healthy ? 1 : 0;
         while (!wait.HasPassed())
         {
             await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);

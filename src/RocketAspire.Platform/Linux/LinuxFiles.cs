@@ -21,6 +21,14 @@ internal sealed partial class LinuxFiles() : UnixFiles(quotaError: 122, openFile
 
     public override bool TryMakeSparse(SafeFileHandle file, string path) => _sparse.IsSupported(file, path);
 
+    public override long SkipHole(SafeFileHandle file, long offset)
+    {
+        const int NextData = 3, NoMoreData = 6;
+        var next = Seek(file, checked((nint)offset), NextData);
+        if (next >= 0) return next;
+        return Marshal.GetLastPInvokeError() == NoMoreData ? RandomAccess.GetLength(file) : offset;
+    }
+
     /// <summary>By fdatasync, which spares the journal an entry for the file's times.</summary>
     public override void Flush(SafeFileHandle file, string path)
     {
@@ -45,6 +53,9 @@ internal sealed partial class LinuxFiles() : UnixFiles(quotaError: 122, openFile
 
     [LibraryImport("libc", EntryPoint = "geteuid")]
     private static partial uint GetUser();
+
+    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
+    private static partial nint Seek(SafeFileHandle file, nint offset, int whence);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int SyncData(SafeFileHandle file);

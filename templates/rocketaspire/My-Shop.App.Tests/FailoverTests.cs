@@ -16,7 +16,7 @@ public sealed class FailoverTests
     {
         var token = TestContext.Current.CancellationToken;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.My_Shop_App_AppHost>(
-            ["--temporary-data=true"], token);
+            ["--temporary-data=true", "--console=false"], token);
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
         using var api = app.CreateHttpClient("api");
