@@ -30,7 +30,7 @@ public sealed class FaultSeams
 
     public PercentPlan Messages { get; } = new();
 
-    internal HeldAnswers Answers { get; } = new();
+    internal AnswerFaults Answers { get; } = new();
 
     public TimeProvider Time => _time;
 

@@ -18,8 +18,8 @@ public enum FailoverCause
 
 /// <summary>
 /// An application failed a round of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>. The message describes the round, the
-/// orders, the hop at which one of them vanished or doubled, the usual remedy and the services' last errors. The inner exception is the last
-/// one of a callback that kept failing.
+/// orders, the hop at which one of them vanished or doubled, the usual remedy and the services' last errors. The inner exception is the
+/// last one of a callback that kept failing.
 /// </summary>
 public sealed class RocketMQFailoverException : Exception
 {

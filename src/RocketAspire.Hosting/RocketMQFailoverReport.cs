@@ -25,7 +25,8 @@ public sealed class RocketMQFailoverReport
     /// <summary>Returns the numbers of orders, what the call has covered, its notes, and what only a chaos test finds.</summary>
     public override string ToString()
     {
-        const string Rest = "Only a chaos test (RocketMQChaos) finds a crash between two statements, reordered messages, or racing instances.";
+        const string Rest =
+            "Only a chaos test (RocketMQChaos) finds a crash between two statements, reordered messages, or racing instances.";
         var rounds = Rounds == FailoverRounds.All ? "all rounds" : Rounds.ToString();
         var result = $"The services passed {rounds}: {Accepted} orders accepted, {NotAccepted} not accepted.";
         return string.Join(Environment.NewLine, [result, .. Covered, .. Notes, Rest]);

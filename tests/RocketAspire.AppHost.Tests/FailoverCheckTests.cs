@@ -21,7 +21,9 @@ public sealed class FailoverCheckTests
         Assert.Equal(FailoverRounds.Healthy | FailoverRounds.Outage, report.Rounds);
         string[] leftOut = ["Crash", "Redelivery", "LostDisk"];
         Assert.Equal(leftOut.Select(static round => $"The options leave out the round {round}."), report.Notes);
-        Assert.Equal("The orders passed the topics Orders from api, Parcels from api; and group packers of api, group notifiers of api.", report.Covered[0]);
+        Assert.Equal(
+            "The orders passed the topics Orders from api, Parcels from api; and group packers of api, group notifiers of api.",
+            report.Covered[0]);
     }
 
     private static async Task<List<string>> TopicsAndGroupsAsync(RocketMQClusterResource cluster, CancellationToken token)

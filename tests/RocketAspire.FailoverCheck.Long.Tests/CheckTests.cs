@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RocketAspire.AppHost.Tests;
 using RocketAspire.FailoverCheck.Service;
 using RocketAspire.Hosting;
@@ -35,6 +36,8 @@ public sealed class CheckTests
         await shop.AssertRunsAsync(id: 1);
         var report = await shop.CheckAsync(new() { SparedServices = ["worker"] });
         Assert.Equal(FailoverRounds.All, report.Rounds);
+        Assert.Contains(report.Covered, static line => line.StartsWith("Crash: api died", StringComparison.Ordinal));
+        Assert.DoesNotContain(report.Covered, static line => line.StartsWith("Crash: worker", StringComparison.Ordinal));
         Assert.Contains(report.Notes, static note => note.StartsWith("worker didn't crash", StringComparison.Ordinal));
 
         async Task<bool> CancelInOutageAsync(int id, CancellationToken token)
@@ -57,7 +60,20 @@ public sealed class CheckTests
     }
 
     [Fact]
-    public async Task Dead_letters_are_told_from_lost_orders()
+    public async Task A_group_that_no_service_runs_is_noted_without_the_whole_wait()
+    {
+        await using var shop = await Shops.StartAsync(Design.RefersToUnusedGroup, "single");
+        await shop.AssertRunsAsync(id: 1);
+        var began = Stopwatch.GetTimestamp();
+
+        var report = await shop.CheckAsync(new() { Rounds = FailoverRounds.None });
+
+        Assert.Contains("The rounds began although no broker lists a consumer of group unused.", report.Notes);
+        Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.Zero, TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public async Task Dead_letters_are_told_from_lost_orders_and_can_be_resent()
     {
         await using var shop = await Shops.StartAsync(Design.GivesUp, Shops.SyncPair);
         await shop.CheckAsync(new() { Rounds = FailoverRounds.None });
@@ -66,6 +82,16 @@ public sealed class CheckTests
             () => shop.CheckAsync(ShopApplication.ExpectingLoss(FailoverRounds.Outage)));
 
         Assert.True(failure.Cause == FailoverCause.DeadLetters, failure.Message);
+        Assert.Contains("is a dead letter of group packers of api", failure.Message, StringComparison.Ordinal);
         Assert.Contains("the order is too old", failure.Message, StringComparison.Ordinal);
+
+        var letters = await shop.RocketMQ.GetDeadLettersAsync("packers", Ct);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RocketMQ.ResendDeadLettersAsync("pakcers", Ct));
+        await using (await shop.RocketMQ.StartOutageAsync(Ct))
+            await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RocketMQ.ResendDeadLettersAsync("packers", Ct));
+        Assert.Equal(0, await shop.RocketMQ.ResendDeadLettersAsync("notifiers", Ct));
+        await shop.AssertRunsAsync(id: 1);
+        Assert.Equal(letters.Count, await shop.RocketMQ.ResendDeadLettersAsync("packers", Ct));
+        await Eventually.TrueAsync("the effect", async () => await shop.CountAsync(failure.LostIds[0], Ct) == 1, shop.RocketMQ.WaitTimeout);
     }
 }

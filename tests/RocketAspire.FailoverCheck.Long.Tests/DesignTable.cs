@@ -35,6 +35,7 @@ public sealed class DesignTable
         var unmet = report.Notes.Where(static note => note.Contains("didn't run during the outage", StringComparison.Ordinal));
         if (design is not (Design.Pop or Design.Ordered)) Assert.Empty(unmet);
         string[] moments = ["send to topic Orders", "send to topic Parcels", "in group packers", "in group notifiers"];
+        Assert.StartsWith("The orders passed the topics Orders from api, Parcels from ", report.Covered[0], StringComparison.Ordinal);
         Assert.All(moments, moment => Assert.Contains(report.Covered, line => line.Contains(moment, StringComparison.Ordinal)));
     }
 
@@ -81,10 +82,11 @@ public sealed class DesignTable
         var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(() => shop.CheckAsync(ShopApplication.ExpectingLoss(round)));
 
         TestContext.Current.TestOutputHelper!.WriteLine(failure.Message);
-        Assert.Equal(round, failure.Round);
+        // The key repeats after a number of orders, which a slow start reaches sooner.
+        if (!remedy.Contains("a key of its own", StringComparison.Ordinal)) Assert.Equal(round, failure.Round);
         Assert.Contains(hop, failure.Message, StringComparison.Ordinal);
         Assert.Contains(remedy, failure.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("The client ", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("warn: RocketAspire", failure.Message, StringComparison.Ordinal);
         return failure;
     }
 }

@@ -30,7 +30,7 @@ public enum Design
     /// <summary>As <see cref="CallsApi"/>, but it only logs a failed call.</summary>
     HidesFailedCall,
 
-    /// <summary>Its handler takes each order of a customer for the first one. Its API has the outbox.</summary>
+    /// <summary>As <see cref="Outbox"/>, but its handler takes each order of a customer for the first one.</summary>
     CoarseKey,
 
     /// <summary>Its handler commits and then sends, and skips the retry of a failed send as a duplicate.</summary>

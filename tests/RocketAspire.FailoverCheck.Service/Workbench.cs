@@ -14,17 +14,19 @@ internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServ
     /// <summary>The orders that the timer has yet to pack.</summary>
     public ConcurrentQueue<Order> Queued { get; } = [];
 
+    private bool HasOutbox => chosen.Design is Design.Outbox or Design.CoarseKey;
+
     public async Task PackAsync(Order order, string messageId, CancellationToken token)
     {
         await using var scope = scopes.CreateAsyncScope();
         var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
         if (!await AddParcelAsync(db, order.Id, messageId, token)) return;
         var followUp = RocketMQMessage.Of("Parcels", order);
-        if (chosen.Design == Design.Outbox) db.Publish(followUp);
+        if (HasOutbox) db.Publish(followUp);
         await db.SaveChangesAsync(token);
 
         if (chosen.Design == Design.SwallowsFailedFollowUp) await producer.TrySendAsync(followUp, attempts: 1);
-        else if (chosen.Design != Design.Outbox) await producer.SendAsync(followUp, token);
+        else if (!HasOutbox) await producer.SendAsync(followUp, token);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

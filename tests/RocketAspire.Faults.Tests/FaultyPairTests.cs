@@ -39,6 +39,26 @@ public sealed class FaultyPairTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_send_to_a_held_topic_is_stored_on_both_nodes_and_answered_only_after_the_hold()
+    {
+        await StartPairAsync();
+        var commands = new FaultCommands(_atMaster);
+        commands.Execute("""{"answers":{"holdTopic":"other"}}""");
+        await AcknowledgesAsync();
+        commands.Execute("""{"answers":{"holdTopic":"T"}}""");
+        var before = _nodes[1].Store.MaxPhysicalOffset;
+
+        var send = SendAsync();
+
+        await Eventually.TrueAsync(
+            "a held answer", () => commands.Execute(FaultCommands.Question).Contains("\"heldAnswers\":1", StringComparison.Ordinal));
+        Assert.True(_nodes[1].Store.MaxPhysicalOffset > before);
+        Assert.False(send.IsCompleted);
+        commands.Execute("""{"answers":{}}""");
+        Assert.Equal(ResponseCode.Success, await send);
+    }
+
+    [Fact]
     public async Task A_slave_cut_off_from_its_master_comes_back_when_it_is_healed()
     {
         await StartPairAsync();
@@ -154,7 +174,6 @@ public sealed class FaultyPairTests : IAsyncDisposable
             TotalReplicas = 2,
             InSyncReplicas = 2,
             SlaveTimeout = slaveTimeout ?? TimeSpan.FromSeconds(1),
-            PeerNetwork = seams.Network,
             Store = new StoreOptions
             {
                 RootDirectory = _folder[isSlave ? "slave" : "master"],
@@ -164,6 +183,6 @@ public sealed class FaultyPairTests : IAsyncDisposable
                 Flush = isSlave ? FlushMode.Async : FlushMode.Sync,
             },
         };
-        _nodes.Add(await EmbeddedBroker.StartAsync(options, NullLoggerFactory.Instance, seams.Time, seams.Device, Ct));
+        _nodes.Add(await seams.StartBrokerAsync(options, NullLoggerFactory.Instance, Ct));
     }
 }

@@ -19,6 +19,7 @@ public sealed class FailoverCheckJourney
 
         await ACountThatMissesTheHandlersFailsAsync(shop);
         await WrongCallbacksFailBeforeAnyKillAsync(shop);
+        await TheCrashNamesTheHopWithIdsOfAnotherTypeAsync(shop);
         await TheRedeliveryFindsAHandlerThatIsNotIdempotentAsync(shop);
         await TheLostDiskFindsAnIgnoredAcknowledgementAsync(shop);
     }
@@ -58,6 +59,18 @@ public sealed class FailoverCheckJourney
         }
     }
 
+    private static async Task TheCrashNamesTheHopWithIdsOfAnotherTypeAsync(ShopApplication shop)
+    {
+        var last = 5_000_000;
+        var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(() => shop.RocketMQ.AssertSurvivesFailoverAsync(
+            () => new OrderNumber(++last), (id, token) => shop.PlaceAsync(id.Value, token), (id, token) => shop.CountAsync(id.Value, token),
+            new() { Rounds = FailoverRounds.Crash }, Ct));
+
+        var doubled = Assert.IsType<OrderNumber>(failure.DoubledOrders[0]);
+        Assert.Equal(FailoverRounds.Crash, failure.Round);
+        Assert.Contains($"Order {doubled} doubled in group packers of api", failure.Message, StringComparison.Ordinal);
+    }
+
     private static async Task TheRedeliveryFindsAHandlerThatIsNotIdempotentAsync(ShopApplication shop)
     {
         var failure = await FailureAsync(shop, shop.PlaceAsync, shop.CountAsync, new() { Rounds = FailoverRounds.Redelivery });
@@ -86,4 +99,6 @@ public sealed class FailoverCheckJourney
         TestContext.Current.TestOutputHelper!.WriteLine($"{DateTime.UtcNow:HH:mm:ss.f} {failure.Message}");
         return failure;
     }
+
+    private sealed record OrderNumber(int Value);
 }

@@ -14,11 +14,11 @@ internal static partial class LogErrors
     /// Returns the last entry of each kind, in one line with the first frame of its stack. An outage makes a client repeat its warnings,
     /// which must not push a handler's error out, so entries with a stack are kept first.
     /// </summary>
-    /// <param name="ignored">Entries that contain one of these texts don't count.</param>
-    public static List<string> Last(IEnumerable<string> output, params string[] ignored)
+    /// <param name="ignored">Entries that it matches don't count.</param>
+    public static List<string> Last(IEnumerable<string> output, Regex? ignored = null)
     {
         var kinds = Entries(output).Where(static entry => Problem().IsMatch(entry[0]))
-            .Where(entry => !ignored.Any(text => entry.Exists(line => line.Contains(text, StringComparison.Ordinal))))
+            .Where(entry => ignored?.IsMatch(string.Join(' ', entry)) != true)
             .Select(static (entry, index) => (Index: index, Text: Summary(entry), HasStack: entry.Exists(IsFrame)))
             .GroupBy(static entry => WordWithDigit().Replace(entry.Text, ""))
             .Select(static same => (Entry: same.Last(), Count: same.Count())).ToList();

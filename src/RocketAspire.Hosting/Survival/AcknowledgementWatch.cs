@@ -15,7 +15,7 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
     private long _lastBegan = Stopwatch.GetTimestamp();
     private long _finished;
 
-    public GroupProgress Progress { get; } = new(group, mark);
+    public ReportedProgress Progress { get; } = new(group, mark);
 
     /// <returns>A timestamp before the new acknowledgement; null without one.</returns>
     public async Task<long?> ReadAsync(CancellationToken token)
@@ -35,7 +35,9 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
 
     private async Task<bool> AskMembersAsync(List<BrokerReading> masters)
     {
-        var questions = masters.SelectMany(_ => group.Topics, (master, topic) => GroupPosition.TryAskStatusAsync(master, topic, group.Name));
+        var questions = from master in masters
+            from topic in @group.Topics
+            select GroupPosition.TryAskStatusAsync(master, topic, @group.Name);
         var answers = await Task.WhenAll(questions).ConfigureAwait(false);
         var isNew = false;
         foreach (var (clientId, offsets) in answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []))

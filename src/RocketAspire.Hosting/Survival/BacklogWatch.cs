@@ -21,7 +21,7 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, Topic
 
     public ActiveGroup Group => group;
 
-    public GroupProgress Progress { get; } = new(group, mark);
+    public ReportedProgress Progress { get; } = new(group, mark);
 
     /// <summary>Whether no broker serves a message of the backlog.</summary>
     public bool IsEmpty => _backlog.Count == 0;
@@ -40,7 +40,8 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, Topic
 
     public long Failures => _failures.Values.Sum(static topic => Math.Max(0, topic.Last - topic.First));
 
-    private long Unfinished => _backlog.Sum(queue => queue.Part.From(Progress.OffsetOf(queue.Broker, queue.Part.Topic, queue.Part.Id)).Count);
+    private long Unfinished =>
+        _backlog.Sum(queue => queue.Part.From(Progress.OffsetOf(queue.Broker, queue.Part.Topic, queue.Part.Id)).Count);
 
     public async Task ReadAsync(BrokerReading reader)
     {

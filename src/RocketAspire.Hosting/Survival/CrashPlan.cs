@@ -5,7 +5,7 @@ namespace RocketAspire.Hosting.Survival;
 /// <summary>The moments at which one service has yet to die. One crash can serve a send, an acknowledgement and the downtime.</summary>
 internal sealed class CrashPlan
 {
-    /// <summary>A handler that saves each second has kept a message in memory for so long in 19 cases of 20, and usually far longer.</summary>
+    /// <summary>Work that a handler has put off is rarely done so soon.</summary>
     private static readonly TimeSpan Prompt = TimeSpan.FromMilliseconds(50);
 
     private readonly Queue<string> _topics;
@@ -71,7 +71,7 @@ internal sealed class CrashPlan
     {
         var groups = stage.Traffic.Groups.FindAll(group => stage.Roles.ConsumersOf(group).Contains(service));
         foreach (var group in groups.Where(Broadcasts))
-            stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because no broker records those of a broadcast.");
+            stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because it broadcasts.");
         groups.RemoveAll(Broadcasts);
         return groups;
 

@@ -49,7 +49,8 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
             age = acknowledged is { } since ? Stopwatch.GetElapsedTime(since) : null;
             flow.Stop();
             errors = await AfterKillAsync(victims, token).ConfigureAwait(false);
-            if (!plan.WasMissed && _areOthersHeld) await downtime.RunAsync(marks.ExceptBy(own, static one => one.Key), token).ConfigureAwait(false);
+            var ofOthers = marks.ExceptBy(own, static one => one.Key);
+            if (!plan.WasMissed && _areOthersHeld) await downtime.RunAsync(ofOthers, token).ConfigureAwait(false);
         }
         finally
         {
@@ -115,12 +116,13 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
     {
         var group = _watch?.Progress.Group;
         List<string> moments = [];
-        if (_send is { IsStored: true }) moments.Add($"before it heard that its send to topic {_send.Topic} was stored");
+        var sender = _send is { IsCertain: true } ? "it" : "a service";
+        if (_send is { IsStored: true }) moments.Add($"before {sender} heard that its send to topic {_send.Topic} was stored");
         else if (_send is not null) NoteMissing($"between a send to topic {_send.Topic} and its answer", "it awaited no such send");
         if (_send is not null) plan.EndSend();
 
         var wasTriedAlone = group is not null && _send is null;
-        if (age is { } known) moments.Add($"within {Math.Ceiling(known.TotalMilliseconds)} ms of an acknowledgement in group {group!.Name}");
+        if (age is { } known) moments.Add($"within {(long)known.TotalMilliseconds + 1} ms of an acknowledgement in group {group!.Name}");
         else if (wasTriedAlone && !_sawAcknowledgement) NoteMissing($"after an acknowledgement in group {group!.Name}", "none was seen");
         if (age is null && wasTriedAlone && _sawAcknowledgement) plan.NoteLateness();
         else if (age is not null || wasTriedAlone) plan.EndAcknowledgement();

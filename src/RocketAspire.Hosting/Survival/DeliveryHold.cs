@@ -25,7 +25,8 @@ internal sealed class DeliveryHold(TestedBrokers brokers)
     public Task ReleaseOnMastersAsync(IEnumerable<ActiveGroup> groups, CancellationToken token)
     {
         var names = groups.Select(static group => group.Name).ToList();
-        return brokers.UntilAsync("the masters to deliver again", reading => WhyNotSetAsync(TestedBrokers.MastersOf(reading), names, true), token);
+        return brokers.UntilAsync(
+            "the masters to deliver again", reading => WhyNotSetAsync(TestedBrokers.MastersOf(reading), names, true), token);
     }
 
     /// <summary>Returns when each node delivers again, because a replica may serve the groups next.</summary>

@@ -32,7 +32,8 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
     private async Task MeetAsync(IEnumerable<KeyValuePair<ActiveGroup, TopicEnds>> marks, CancellationToken token)
     {
         var ends = await stage.Traffic.ReadEndsAsync(stage.Traffic.Topics, token).ConfigureAwait(false);
-        List<BacklogWatch> watches = [.. marks.Select(mark => new BacklogWatch(stage.Scope, mark.Key, mark.Value, ends, stage.Scope.Cluster.Groups))];
+        var brokers = stage.Scope.Cluster.Groups;
+        List<BacklogWatch> watches = [.. marks.Select(mark => new BacklogWatch(stage.Scope, mark.Key, mark.Value, ends, brokers))];
         // The first reading has the failures before the crash.
         await ReadAsync(watches, token).ConfigureAwait(false);
         await stage.Hold.ReleaseOnMastersAsync(watches.ConvertAll(static watch => watch.Group), token).ConfigureAwait(false);
@@ -74,7 +75,7 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
         }
     }
 
-    /// <summary>A pop moves the offset before its handler runs. So only the brokers show its end, and only the members its failure.</summary>
+    /// <summary>A pop moves the offset before its handler runs. The brokers show its end, and the members its failure.</summary>
     private async Task<bool> IsOverAsync(BacklogWatch watch, CancellationToken token)
     {
         if (watch.Group.ReportsOffsets) return watch.IsDone;

@@ -33,7 +33,8 @@ internal sealed class HealthyRound(SurvivalStage stage)
         stage.Ledger.AddUnplaced();
         return new(FailoverRounds.Healthy, "Orders arrived without any fault.");
 
-        Task<string?> WhyAbsentAsync(TimeSpan after) => _scope.TryUntilAsync(after, () => stage.Brokers.WhyAbsentAsync(absent, token), token);
+        Task<string?> WhyAbsentAsync(TimeSpan after) =>
+            _scope.TryUntilAsync(after, () => stage.Brokers.WhyAbsentAsync(absent, token), token);
     }
 
     /// <summary>Whether an early order has passed a group and had its effect. Otherwise it places another one.</summary>

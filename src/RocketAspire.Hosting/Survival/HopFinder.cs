@@ -81,7 +81,8 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
         {
             var last = LastGroups();
             if (last.Count == 0) return new(HopKind.Unknown, [], "");
-            return new(HopKind.Effect, last, $"doubled in {Either(last)}, which applied one message of topic {InputOf(last)} twice.{caveat}");
+            var text = $"doubled in {Either(last)}, which applied one message of topic {InputOf(last)} twice.";
+            return new(HopKind.Effect, last, text + caveat);
         }
 
         var readers = groups.FindAll(group => group.Topics.Contains(first.Topic));

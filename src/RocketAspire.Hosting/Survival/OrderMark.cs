@@ -1,4 +1,6 @@
+using System.Reflection;
 using System.Text;
+using System.Text.Json;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Survival;
@@ -28,9 +30,9 @@ internal sealed class OrderMark(object id)
     /// <summary>A message has only the value of an id such as <c>OrderId(Guid Value)</c>.</summary>
     private static object ValueOf(object id)
     {
-        if (id is string or Guid || id.GetType().IsPrimitive) return id;
-        var values = id.GetType().GetProperties().Where(static one => one.GetMethod is { IsStatic: false } && one.PropertyType != typeof(bool));
-        return id is not decimal && values.ToList() is [var only] && only.GetIndexParameters() is [] ? only.GetValue(id) ?? id : id;
+        if (id is IConvertible or Guid) return id;
+        var properties = id.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance);
+        return properties is [var only] && only.GetIndexParameters() is [] ? only.GetValue(id) ?? id : id;
     }
 
     private static string[] FormsOf(object value)
@@ -39,7 +41,7 @@ internal sealed class OrderMark(object id)
         var text = FormattableString.Invariant($"{value}");
         var isAmbiguous = text.Length < ShortestNumber && text.All(char.IsAsciiDigit);
         // System.Text.Json escapes characters such as '+' and all that aren't ASCII.
-        return isAmbiguous ? [] : [text, System.Text.Json.JsonEncodedText.Encode(text).Value];
+        return isAmbiguous ? [] : [text, JsonEncodedText.Encode(text).Value];
     }
 
     private static bool HasWord(string text, string word)

@@ -31,16 +31,17 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
     /// <summary>Returns what <paramref name="keep"/> makes of each message of a topic behind a mark.</summary>
     /// <param name="since">Null reads all messages of the check.</param>
     public Task<List<T>> ReadMessagesAsync<T>(string topic, TopicEnds? since, Func<StoredMessage, T> keep, CancellationToken token) =>
-        brokers.ReadAsync($"the messages of topic {topic}", masters => PullAsync(masters, topic, since ?? start, keep, int.MaxValue), token);
+        brokers.ReadAsync(
+            $"the messages of topic {topic}", masters => PullAsync(masters, topic, since ?? start, keep, int.MaxValue), token);
 
-    /// <summary>Returns the ids of the last messages of each topic.</summary>
-    public Task<List<(string Topic, string Id)>> ReadLatestIdsAsync(CancellationToken token) =>
+    /// <summary>Returns what <paramref name="keep"/> makes of the last messages of each topic.</summary>
+    public Task<List<(string Topic, T Kept)>> ReadLatestAsync<T>(Func<StoredMessage, T> keep, CancellationToken token) =>
         brokers.ReadAsync("the last messages", async masters =>
         {
-            List<(string, string)> ids = [];
+            List<(string, T)> all = [];
             foreach (var topic in Topics)
-                ids.AddRange(await PullAsync(masters, topic, start, message => (topic, message.Id), LatestOfQueue).ConfigureAwait(false));
-            return ids;
+                all.AddRange(await PullAsync(masters, topic, start, one => (topic, keep(one)), LatestOfQueue).ConfigureAwait(false));
+            return all;
         }, token);
 
     /// <summary>Adds the topics and groups that have got messages by now.</summary>

@@ -24,7 +24,8 @@ internal sealed record OrderTrail(List<TopicSighting> Topics, List<string> GaveU
 
     public static async Task<OrderTrail> ReadAsync(SurvivalStage stage, TrackedOrder order, CancellationToken token)
     {
-        var examples = stage.Ledger.Orders.Where(static one => one is { Moment: OrderMoment.Healthy, Effects: 1 }).Take(MostExamples).ToList();
+        var examples = stage.Ledger.Orders.Where(static one => one is { Moment: OrderMoment.Healthy, Effects: 1 })
+            .Take(MostExamples).ToList();
         List<(TopicSighting Sighting, long StoredMs)> topics = [];
         foreach (var topic in stage.Traffic.Topics)
         {
@@ -57,7 +58,8 @@ internal sealed record OrderTrail(List<TopicSighting> Topics, List<string> GaveU
         FoundMessage[] OrdersIn(StoredMessage message)
         {
             var text = OrderMark.TextOf(message);
-            return [.. orders.Where(one => one.Mark.IsIn(text)).Select(one => new FoundMessage(one, message.Id, message.Record.StoreTimestamp))];
+            var named = orders.Where(one => one.Mark.IsIn(text));
+            return [.. named.Select(one => new FoundMessage(one, message.Id, message.Record.StoreTimestamp))];
         }
     }
 

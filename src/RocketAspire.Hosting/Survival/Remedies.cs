@@ -3,7 +3,8 @@ namespace RocketAspire.Hosting.Survival;
 /// <summary>Says what usually mends a hop. It names only causes that the order's faults can have exposed.</summary>
 internal static class Remedies
 {
-    private const string SafeSend = "Accept an order only after an awaited send has returned, or save its message in an outbox with the order.";
+    private const string SafeSend =
+        "Accept an order only after an awaited send has returned, or save its message in an outbox with the order.";
 
     private const string CoarseKey = "it skipped the order as a duplicate, so give each order a key of its own";
 
@@ -19,8 +20,10 @@ internal static class Remedies
 
     public static string OfDoubled(Hop hop, RoundFacts facts)
     {
-        const string SameId = "Store the message's id with its row, as the outbox does, or let the readers skip duplicates by the order's id.";
-        const string Once = "Record each handled message in the transaction of its effect, as the inbox does, or use a unique key on the order.";
+        const string SameId =
+            "Store the message's id with its row, as the outbox does, or let the readers skip duplicates by the order's id.";
+        const string Once =
+            "Record each handled message in the transaction of its effect, as the inbox does, or use a unique key on the order.";
         return hop.Kind switch
         {
             HopKind.Send => "A relay or a repeated request sent it again under a new id. " + SameId,
@@ -34,7 +37,8 @@ internal static class Remedies
 
     private static string OfLostSend(TrackedOrder order) => order.Moment switch
     {
-        OrderMoment.Healthy => "It met no fault. Look for a sender in the background that has ended, or for a check that takes it for a repetition.",
+        OrderMoment.Healthy =>
+            "It met no fault. Look for a sender in the background that has ended, or for a check that takes it for a repetition.",
         OrderMoment.WithoutSlaves => "No broker acknowledged it: the send was one-way, or its failure was ignored. " + SafeSend,
         _ => "The send failed unnoticed, waited in memory, or was left out when the request was repeated after its commit. " + SafeSend,
     };

@@ -105,11 +105,13 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         foreach (var order in verdict.Followed) hops[order] = await FindHopAsync(order, token).ConfigureAwait(false);
 
         // Consumers, retries and dead letters matter only where a group hasn't done its work.
-        var needsGroups = hops.Count == 0 || hops.Values.Any(static hop => hop.Kind is HopKind.Unknown or HopKind.Unfinished or HopKind.DeadLetter);
+        var needsGroups = hops.Count == 0
+            || hops.Values.Any(static hop => hop.Kind is HopKind.Unknown or HopKind.Unfinished or HopKind.DeadLetter);
         var topic = needsGroups ? stage.Traffic.Topics.FirstOrDefault() : null;
         var groups = topic is null ? [] : await stage.Brokers.Messages.ExplainAsync(topic, group: null).ConfigureAwait(false);
         var errors = await FaultNoise.ErrorsAsync(stage.Scope).ConfigureAwait(false);
-        return verdict.ToException(hops, string.Concat(groups.Select(static line => Environment.NewLine + line)) + facts.EarlierErrors + errors);
+        var ofGroups = string.Concat(groups.Select(static line => Environment.NewLine + line));
+        return verdict.ToException(hops, ofGroups + facts.EarlierErrors + errors);
     }
 
     private async Task<Hop> FindHopAsync(TrackedOrder order, CancellationToken token)

@@ -153,9 +153,12 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         };
         var what = $"Lost: the orders {Ids(orders)} were accepted{when}, and have no effect after {SurvivalScope.Seconds(waited)}.";
         var trail = Trail(orders.First(), hop);
-        var areLetters = hop.Kind == HopKind.DeadLetter || (hop.Kind == HopKind.Unknown && _letters.Sum(static one => one.Count) >= Lost.Count);
-        if (areLetters)
-            return new(FailoverCause.DeadLetters, what, trail, $"The brokers have {DeadLetters}. Fix the handler's error, or allow more retries.");
+        var mayBeLetters = hop.Kind == HopKind.Unknown && _letters.Sum(static one => one.Count) >= Lost.Count;
+        if (hop.Kind == HopKind.DeadLetter || mayBeLetters)
+        {
+            return new(FailoverCause.DeadLetters, what, trail,
+                $"The brokers have {DeadLetters}, so a handler used up its retries. Fix its error, or allow more retries.");
+        }
 
         if (orders.Key == OrderMoment.WithoutSlaves && facts.LoneMasters.Count > 0 && hop.Kind is HopKind.Send or HopKind.Unknown)
         {

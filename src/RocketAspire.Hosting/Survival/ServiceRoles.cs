@@ -2,16 +2,19 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Connections;
+using RocketAspire.Hosting.Messages;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>
 /// Learns which services run a group and which send to a topic. Apache's clients and ours put their process id into their own id and into
-/// those of their messages. Where that shows nothing, as in a container, each service with a fitting reference counts.
+/// those of their messages. Where neither shows a service, as in a container, each service with a fitting reference counts.
 /// </summary>
-internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices services)
+internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices services, TestedBrokers brokers)
 {
     private readonly Dictionary<int, IResource> _processes = [];
+    private readonly Dictionary<string, string> _clientsByAddress = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, IResource Service)> _consumers = [];
     private readonly HashSet<(string Topic, IResource Service)> _senders = [];
 
@@ -24,9 +27,10 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         await traffic.DiscoverAsync(token).ConfigureAwait(false);
         foreach (var group in traffic.Groups)
             _consumers.UnionWith(group.ClientIds.Select(OfClient).OfType<IResource>().Select(service => (group.Name, service)));
-        foreach (var (topic, id) in await traffic.ReadLatestIdsAsync(token).ConfigureAwait(false))
+        await brokers.AskAsync(ReadProducersAsync, token).ConfigureAwait(false);
+        foreach (var (topic, service) in await traffic.ReadLatestAsync(OfMessage, token).ConfigureAwait(false))
         {
-            if (OfMessage(id) is { } service) _senders.Add((topic, service));
+            if (service is not null) _senders.Add((topic, service));
         }
     }
 
@@ -48,13 +52,18 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         return Referring(target => target is RocketMQTopicResource declared && declared.TopicName == topic);
     }
 
+    public bool KnowsSenderOf(string topic) => _senders.Any(sender => sender.Topic == topic);
+
     /// <summary>Null when the id names no process of a service.</summary>
     public IResource? OfClient(string clientId) => ProcessOfClient(clientId) is { } id ? _processes.GetValueOrDefault(id) : null;
 
     /// <inheritdoc cref="OfClient"/>
-    public IResource? OfMessage(string messageId)
+    public IResource? OfMessage(StoredMessage message)
     {
-        if (MessageId().Match(messageId) is not { Success: true } match) return null;
+        // An application may choose the message's id, and a broker may not have heard the producer's heartbeat yet.
+        var client = _clientsByAddress.GetValueOrDefault(message.Record.BornHost.ToString());
+        if (client is not null && OfClient(client) is { } connected) return connected;
+        if (MessageId().Match(message.Id) is not { Success: true } match) return null;
         var lowBits = ushort.Parse(match.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         return _processes.FirstOrDefault(process => unchecked((ushort)process.Key) == lowBits).Value;
     }
@@ -68,6 +77,18 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     /// <summary>An address of IPv4 or IPv6, two bytes of the process id, and ten further bytes.</summary>
     [GeneratedRegex("^(?:[0-9A-F]{8}|[0-9A-F]{32})([0-9A-F]{4})[0-9A-F]{20}$")]
     private static partial Regex MessageId();
+
+    private async Task<string?> ReadProducersAsync(ClusterReading reading)
+    {
+        foreach (var master in TestedBrokers.MastersOf(reading))
+        {
+            var table = await master.Call.Admin.Brokers.GetProducersAsync(master.Address, master.Call.Token).ConfigureAwait(false);
+            foreach (var producer in table.Groups.Values.SelectMany(static producers => producers))
+                _clientsByAddress[producer.RemoteIp.TrimStart('/')] = producer.ClientId;
+        }
+
+        return null;
+    }
 
     private List<IResource> Referring(Func<IResource, bool> isTarget)
     {

@@ -13,7 +13,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     private readonly List<string> _covered = [];
     private FailoverRounds _passed;
 
-    public static async Task<RocketMQFailoverReport> RunAsync(SurvivalScope scope, OrderCallbacks callbacks, CancellationToken cancellationToken)
+    public static async Task<RocketMQFailoverReport> RunAsync(
+        SurvivalScope scope, OrderCallbacks callbacks, CancellationToken cancellationToken)
     {
         ThrowIfInvalid(scope.Options);
         ThrowIfPrecious(scope.Cluster.Resource);
@@ -119,7 +120,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
         if (!IsChosen(FailoverRounds.Crash)) return;
         foreach (var plan in await CrashPlan.ForEachServiceAsync(stage, token).ConfigureAwait(false))
         {
-            while (!plan.IsDone) await RunRoundAsync(FailoverRounds.Crash, new CrashRound(stage, plan).RunAsync, token).ConfigureAwait(false);
+            while (!plan.IsDone)
+                await RunRoundAsync(FailoverRounds.Crash, new CrashRound(stage, plan).RunAsync, token).ConfigureAwait(false);
         }
     }
 

@@ -3,13 +3,14 @@ using Aspire.Hosting.ApplicationModel;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>The parts that the rounds of one check work with.</summary>
-internal sealed record SurvivalStage(SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger)
+internal sealed record SurvivalStage(
+    SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger)
 {
     public DeliveryHold Hold { get; } = new(Brokers);
 
     public AnswerHold Answers { get; } = new(Scope, Brokers);
 
-    public ServiceRoles Roles { get; } = new(Scope, Services);
+    public ServiceRoles Roles { get; } = new(Scope, Services, Brokers);
 
     public BacklogBuilder Backlog => field ??= new(this);
 
@@ -57,5 +58,6 @@ internal sealed record RoundFacts(FailoverRounds Round, string Story)
     /// <summary>The send whose answer a service has died without.</summary>
     public UnansweredSend? Unanswered { get; init; }
 
-    public static RoundFacts OfEarlyEffects(FailoverRounds round) => new(round, "The brokers held all deliveries back.") { HasEarlyEffects = true };
+    public static RoundFacts OfEarlyEffects(FailoverRounds round) =>
+        new(round, "The brokers held all deliveries back.") { HasEarlyEffects = true };
 }

@@ -13,6 +13,11 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
 
     public bool IsStored { get; private set; }
 
+    /// <summary>Whether the send is known to be of this service.</summary>
+    public bool IsCertain => stage.Roles.KnowsSenderOf(topic) || IsOnlySender;
+
+    private bool IsOnlySender => stage.Roles.SendersOf(topic).Count == 1;
+
     public async Task HoldAsync(CancellationToken token)
     {
         await stage.Answers.HoldAsync(topic).ConfigureAwait(false);
@@ -22,8 +27,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     /// <summary>Sets <see cref="IsStored"/> when a broker has a send of the service.</summary>
     public async Task ReadAsync(CancellationToken token)
     {
-        var isOnlySender = stage.Roles.SendersOf(topic).Count == 1;
-        var isReported = isOnlySender && await stage.Answers.HasAnswerAsync().ConfigureAwait(false);
+        var isReported = IsOnlySender && await stage.Answers.HasAnswerAsync().ConfigureAwait(false);
         IsStored = isReported || (await ReadNewAsync(token).ConfigureAwait(false)).Count > 0;
     }
 
@@ -31,7 +35,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     public async Task CloseAsync(CancellationToken token)
     {
         var end = await stage.Traffic.ReadEndsAsync([topic], token).ConfigureAwait(false);
-        _unanswered = await ReadNewAsync(token).ConfigureAwait(false);
+        if (IsCertain) _unanswered = await ReadNewAsync(token).ConfigureAwait(false);
         _mark = end;
     }
 
@@ -55,6 +59,10 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
         var texts = await stage.Traffic.ReadMessagesAsync(topic, _mark, TextIfOwn, token).ConfigureAwait(false);
         return [.. texts.OfType<string>()];
 
-        string? TextIfOwn(StoredMessage message) => (stage.Roles.OfMessage(message.Id) ?? service) == service ? OrderMark.TextOf(message) : null;
+        string? TextIfOwn(StoredMessage message)
+        {
+            var isOfOtherService = (stage.Roles.OfMessage(message) ?? service) != service;
+            return isOfOtherService ? null : OrderMark.TextOf(message);
+        }
     }
 }

@@ -20,7 +20,8 @@ internal sealed class ParkedCalls : IAsyncDisposable
 
     public ParkedCalls(IResource dead)
     {
-        var proxied = dead.Annotations.OfType<EndpointAnnotation>().Where(static one => one is { IsProxied: true, Protocol: ProtocolType.Tcp });
+        var proxied = dead.Annotations.OfType<EndpointAnnotation>()
+            .Where(static one => one is { IsProxied: true, Protocol: ProtocolType.Tcp });
         var allocated = proxied.Select(static one => one.AllocatedEndpoint).OfType<AllocatedEndpoint>();
         _failing = Task.WhenAll(allocated.Select(endpoint => FailAsync(endpoint, _end.Token)));
     }

@@ -5,7 +5,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Faults;
 
 /// <summary>Lets a broker store the sends to one topic, and keeps its answers back. A sender that dies meanwhile never hears.</summary>
-internal sealed class HeldAnswers
+internal sealed class AnswerFaults
 {
     private Hold? _hold;
 
@@ -43,7 +43,7 @@ internal sealed class HeldAnswers
         public void End() => _ended.SetResult();
     }
 
-    private sealed class Holding(HeldAnswers answers, IRequestProcessor inner) : IRequestProcessor
+    private sealed class Holding(AnswerFaults answers, IRequestProcessor inner) : IRequestProcessor
     {
         public int Code => inner.Code;
 

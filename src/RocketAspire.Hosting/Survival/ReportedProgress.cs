@@ -4,7 +4,7 @@ namespace RocketAspire.Hosting.Survival;
 
 /// <summary>How far a group's members have reported to be behind a mark.</summary>
 /// <param name="mark">The ends of the group's queues before its backlog.</param>
-internal sealed class GroupProgress(ActiveGroup group, TopicEnds mark)
+internal sealed class ReportedProgress(ActiveGroup group, TopicEnds mark)
 {
     private readonly Dictionary<(string Broker, string Topic, int Id), long> _offsets = [];
 
