@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -9,8 +10,8 @@ internal sealed class AnswerFaults
 {
     private Hold? _hold;
 
-    /// <summary>How many sends have been stored without an answer; null while no topic is held.</summary>
-    public int? Count => Volatile.Read(ref _hold)?.Count;
+    /// <summary>The broker's ids of the messages that it has stored without an answer; null while no topic is held.</summary>
+    public IEnumerable<string>? Unanswered => Volatile.Read(ref _hold)?.Ids;
 
     /// <summary>Sends the answers that have waited so far.</summary>
     /// <param name="topic">Null ends the fault.</param>
@@ -24,9 +25,8 @@ internal sealed class AnswerFaults
     private sealed class Hold(string topic)
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private int _count;
 
-        public int Count => Volatile.Read(ref _count);
+        public ConcurrentQueue<string> Ids { get; } = [];
 
         public bool Covers(RemotingCommand request) =>
             !request.IsOneway && SendMessageRequestHeader.TryRead(request, out var header, out _) && header.Topic == topic;
@@ -35,7 +35,7 @@ internal sealed class AnswerFaults
         {
             var answer = await storing.ConfigureAwait(false);
             if (answer?.Code != ResponseCode.Success) return answer;
-            Interlocked.Increment(ref _count);
+            foreach (var id in answer.ExtFields["msgId"]!.Split(',')) Ids.Enqueue(id);
             await _ended.Task.WaitAsync(connectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return answer;
         }

@@ -209,7 +209,7 @@ public sealed class FaultCommands(FaultSeams seams)
             json.WriteNumber("duplicated", seams.Messages.Duplicated);
             json.WriteNumber("reordered", seams.Messages.Reordered);
             json.WriteEndObject();
-            if (seams.Answers.Count is { } held) json.WriteNumber("heldAnswers", held);
+            if (seams.Answers.Unanswered is { } ids) json.WriteString("unanswered", string.Join(',', ids));
         });
 
     private static string Write(Action<Utf8JsonWriter> fill)

@@ -51,7 +51,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
         var send = SendAsync();
 
         await Eventually.TrueAsync(
-            "a held answer", () => commands.Execute(FaultCommands.Question).Contains("\"heldAnswers\":1", StringComparison.Ordinal));
+            "a held answer", () => commands.Execute(FaultCommands.Question).Contains("\"unanswered\":\"7F", StringComparison.Ordinal));
         Assert.True(_nodes[1].Store.MaxPhysicalOffset > before);
         Assert.False(send.IsCompleted);
         commands.Execute("""{"answers":{}}""");

@@ -56,11 +56,15 @@ internal sealed class ClusterWaits : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The group is unknown, a broker group can't be read, or a letter is refused.</exception>
     public async Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken)
     {
-        // The resend sees only the broker groups that name servers list, and takes an unknown group for one without letters.
-        await Messages.GetAsync(TopicNames.Dlq(group), cancellationToken).ConfigureAwait(false);
+        var topic = TopicNames.Dlq(group);
+        var letters = await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false);
         var reading = await ClusterReading.BeginAsync(_cluster, _connection, cancellationToken).ConfigureAwait(false);
         if (reading.Brokers.DistinctBy(static one => one.Group).FirstOrDefault(static one => !one.Leads || !one.Answers) is { } replica)
             throw new InvalidOperationException($"{replica.Group} has no master or leader, so its dead letters can't be resent");
+        // The resend sees only the broker groups in the topic's route, which the first letter creates.
+        await _waiter.UntilAsync(
+            $"the route of {topic}", token => WhyUnlistedAsync(topic, letters, token), static () => [], null, cancellationToken)
+            .ConfigureAwait(false);
         var (resent, leftOut) = await DeadLetterOps.ResendAsync(reading.Brokers[0].Call, group, toTopic: false).ConfigureAwait(false);
         if (leftOut == 0) return resent;
         throw new InvalidOperationException(
@@ -68,6 +72,19 @@ internal sealed class ClusterWaits : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    private async Task<string?> WhyUnlistedAsync(string topic, IEnumerable<RocketMQReceivedMessage> messages, CancellationToken token)
+    {
+        foreach (var nameServer in _readiness.NameServers)
+        {
+            var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, topic, token).ConfigureAwait(false);
+            var listed = route?.BrokerDatas.Where(static one => one.MasterAddress is not null).Select(static one => one.BrokerName);
+            var missing = messages.Select(static message => message.Queue.BrokerName).Except(listed ?? []).FirstOrDefault();
+            if (missing is not null) return $"the name server {nameServer} lists no master of {missing}";
+        }
+
+        return null;
+    }
 
     private async Task<string?> WhyUnwritableAsync(string group, CancellationToken token)
     {

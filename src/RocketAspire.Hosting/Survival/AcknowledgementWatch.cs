@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Messages;
+using RocketAspire.Operations.Reading;
 
 namespace RocketAspire.Hosting.Survival;
 
@@ -25,7 +26,7 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
         var failure = await stage.Brokers.AskAsync(async reading =>
         {
             var masters = TestedBrokers.MastersOf(reading);
-            isNew = await (group.ReportsOffsets ? AskMembersAsync(masters) : AskBrokersAsync(masters, token)).ConfigureAwait(false);
+            isNew = await (group.ReportsOffsets ? AskMembersAsync(masters) : AskBrokersAsync(token)).ConfigureAwait(false);
             return null;
         }, token).ConfigureAwait(false);
         if (failure is not null) return null;
@@ -39,21 +40,30 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
             from topic in @group.Topics
             select GroupPosition.TryAskStatusAsync(master, topic, @group.Name);
         var answers = await Task.WhenAll(questions).ConfigureAwait(false);
+        var clients = answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []);
+        var own = clients.Where(client => (stage.Roles.OfClient(client.Key) ?? service) == service);
         var isNew = false;
-        foreach (var (clientId, offsets) in answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []))
+        foreach (var (queue, offset) in own.SelectMany(static client => client.Value))
         {
-            var isOfOtherService = (stage.Roles.OfClient(clientId) ?? service) != service;
-            if (isOfOtherService) continue;
-            foreach (var (queue, offset) in offsets) isNew |= Progress.Advance(queue.BrokerName, queue.Topic, queue.QueueId, offset);
+            var before = Progress.OffsetOf(queue.BrokerName, queue.Topic, queue.QueueId);
+            if (!Progress.Advance(queue.BrokerName, queue.Topic, queue.QueueId, offset) || isNew) continue;
+            var master = masters.Single(one => one.Group == queue.BrokerName);
+            isNew = await HasHandledAsync(master, new(queue.Topic, queue.QueueId, before, offset)).ConfigureAwait(false);
         }
 
         return isNew;
     }
 
-    private async Task<bool> AskBrokersAsync(List<BrokerReading> masters, CancellationToken token)
+    private async Task<bool> HasHandledAsync(BrokerReading master, QueueRange finished)
     {
-        var ends = await TopicEnds.ReadAsync(masters, group.Topics).ConfigureAwait(false);
-        var stored = ends.NewSince(mark).Sum(static topic => topic.Count);
+        if (!group.Tags.ContainsKey(finished.Topic)) return true;
+        var handled = await master.PullAsync(finished, record => group.Handles(finished.Topic, new(record))).ConfigureAwait(false);
+        return handled.Contains(true);
+    }
+
+    private async Task<bool> AskBrokersAsync(CancellationToken token)
+    {
+        var stored = await stage.Traffic.CountForAsync(group, mark, token).ConfigureAwait(false);
         if (stored <= _finished) return false;
         if (await stage.Brokers.WhyUnfinishedAsync(group, token).ConfigureAwait(false) is not null) return false;
         _finished = stored;

@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Messages;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -26,6 +27,9 @@ internal sealed class ActiveGroup(string name)
     /// <summary>Those of its topics that have messages of the check.</summary>
     public HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The tags of each topic in which it subscribes only to some.</summary>
+    public Dictionary<string, HashSet<string>> Tags { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The ids that its members have had.</summary>
     public HashSet<string> ClientIds { get; } = new(StringComparer.Ordinal);
 
@@ -40,6 +44,17 @@ internal sealed class ActiveGroup(string name)
         ConsumerKind.Pop or ConsumerKind.Lite => "it pops, which only a master serves",
         _ => null,
     };
+
+    /// <summary>A member also moves its offset past the messages that no handler gets.</summary>
+    public bool Handles(string topic, StoredMessage message) =>
+        !Tags.TryGetValue(topic, out var tags) || (message.Received.Tag is { } tag && tags.Contains(tag));
+
+    public void NoteMembers(ConsumerConnections members)
+    {
+        ClientIds.UnionWith(members.Connections.Select(static one => one.ClientId));
+        foreach (var filter in members.Subscriptions.Where(static one => one.IsTagType && one.Tags.Count > 0))
+            Tags[filter.Topic] = [.. filter.Tags];
+    }
 
     /// <summary>Returns the state of each member that answers through this broker.</summary>
     public async Task<List<ConsumerRunningInfo>> AskMembersAsync(BrokerReading broker, ConsumerConnections? members)

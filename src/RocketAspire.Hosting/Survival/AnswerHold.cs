@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Nodes;
@@ -16,7 +15,7 @@ internal sealed class AnswerHold(SurvivalScope scope, TestedBrokers brokers)
 
     public bool IsPossible => HasFault || scope.Cluster.Groups.All(WaitsForSlave);
 
-    private bool HasFault => brokers.Nodes.All(static node => node.Resource.Faults is not null);
+    public bool HasFault => brokers.Nodes.All(static node => node.Resource.Faults is not null);
 
     public async Task HoldAsync(string topic)
     {
@@ -31,11 +30,12 @@ internal sealed class AnswerHold(SurvivalScope scope, TestedBrokers brokers)
         await Task.WhenAll(_frozen.Select(slave => slave.PauseAsync(scope.Stopping))).ConfigureAwait(false);
     }
 
-    /// <summary>Whether a broker says that it holds an answer. It also knows of a delayed message, which is in no topic yet.</summary>
-    public async Task<bool> HasAnswerAsync()
+    /// <summary>The brokers' ids of the messages whose answers they hold. It needs <see cref="HasFault"/>.</summary>
+    public async Task<HashSet<string>> ReadUnansweredAsync()
     {
         var states = await TellAsync(new() { ["status"] = true }).ConfigureAwait(false);
-        return states.Any(static state => JsonElement.Parse(state).TryGetProperty("heldAnswers", out var count) && count.GetInt32() > 0);
+        var lists = states.Select(static state => (string?)JsonNode.Parse(state)!["unanswered"] ?? "");
+        return [.. lists.SelectMany(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries))];
     }
 
     /// <summary>Does nothing without a hold.</summary>

@@ -17,7 +17,7 @@ internal sealed class BacklogBuilder(SurvivalStage stage)
     /// <exception cref="InvalidOperationException">No group got a message.</exception>
     public async Task<Dictionary<ActiveGroup, TopicEnds>> BuildAsync(OrderMoment moment, CancellationToken token)
     {
-        _order.InsertRange(0, [.. stage.Traffic.Groups.Except(_order).Except(_unfed).Reverse()]);
+        await AddNewGroupsAsync(token).ConfigureAwait(false);
         Dictionary<ActiveGroup, TopicEnds> marks = [];
         HashSet<ActiveGroup> wereFirst = [];
         List<TrackedOrder> lastOrders = [];
@@ -49,6 +49,16 @@ internal sealed class BacklogBuilder(SurvivalStage stage)
         return marks;
     }
 
+    private async Task AddNewGroupsAsync(CancellationToken token)
+    {
+        foreach (var group in stage.Traffic.Groups.Except(_order).Except(_unfed).ToList())
+        {
+            var wantsOtherTags = group.Tags.Count > 0 && await stage.Traffic.CountForAsync(group, null, token).ConfigureAwait(false) == 0;
+            if (wantsOtherTags) SetAside(group);
+            else _order.Insert(0, group);
+        }
+    }
+
     private void SetAside(ActiveGroup group)
     {
         _unfed.Add(group);
@@ -60,10 +70,7 @@ internal sealed class BacklogBuilder(SurvivalStage stage)
         var reason = await stage.Scope.TryUntilAsync(stage.Scope.TimeToTopic, WhyEmptyAsync, token).ConfigureAwait(false);
         return reason is null;
 
-        async Task<string?> WhyEmptyAsync()
-        {
-            var ends = await stage.Traffic.ReadEndsAsync(group.Topics, token).ConfigureAwait(false);
-            return ends.NewSince(mark).Count > 0 ? null : "no message";
-        }
+        async Task<string?> WhyEmptyAsync() =>
+            await stage.Traffic.CountForAsync(group, mark, token).ConfigureAwait(false) > 0 ? null : "no message";
     }
 }

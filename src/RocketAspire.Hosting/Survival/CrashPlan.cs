@@ -5,12 +5,12 @@ namespace RocketAspire.Hosting.Survival;
 /// <summary>The moments at which one service has yet to die. One crash can serve a send, an acknowledgement and the downtime.</summary>
 internal sealed class CrashPlan
 {
-    /// <summary>Work that a handler has put off is rarely done so soon.</summary>
-    private static readonly TimeSpan Prompt = TimeSpan.FromMilliseconds(50);
+    /// <summary>Work that a handler has put off is rarely done within the first one. A slow machine gets the next.</summary>
+    private static readonly TimeSpan[] Tolerances = [TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(200), TimeSpan.MaxValue];
 
     private readonly Queue<string> _topics;
     private readonly Queue<ActiveGroup> _groups;
-    private bool _wasLate;
+    private int _lateTries;
 
     private CrashPlan(IResource service, IEnumerable<string> topics, IEnumerable<ActiveGroup> groups) =>
         (Service, _topics, _groups) = (service, new(topics), new(groups));
@@ -23,8 +23,8 @@ internal sealed class CrashPlan
     /// <summary>The group of the next acknowledgement to die after; null when none is left.</summary>
     public ActiveGroup? Group => _groups.TryPeek(out var group) ? group : null;
 
-    /// <summary>How old that acknowledgement may be. A machine that was too slow once gets any time.</summary>
-    public TimeSpan Tolerance => _wasLate ? TimeSpan.MaxValue : Prompt;
+    /// <summary>How old that acknowledgement may be.</summary>
+    public TimeSpan Tolerance => Tolerances[_lateTries];
 
     /// <summary>Whether the other services have met this one's absence.</summary>
     public bool WasMissed { get; set; }
@@ -52,10 +52,10 @@ internal sealed class CrashPlan
     public void EndAcknowledgement()
     {
         _groups.Dequeue();
-        _wasLate = false;
+        _lateTries = 0;
     }
 
-    public void NoteLateness() => _wasLate = true;
+    public void NoteLateness() => _lateTries++;
 
     private static List<string> TopicsOf(SurvivalStage stage, IResource service)
     {

@@ -16,6 +16,9 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
     /// <summary>Outlasts the 3 s after which Apache's Java client asks again. A later send needs a handler of another service.</summary>
     private static readonly TimeSpan TimeForOwnSend = TimeSpan.FromSeconds(5);
 
+    /// <summary>A later kill gets a note, because a timer of the handler has a fair chance to come first.</summary>
+    private static readonly TimeSpan Prompt = TimeSpan.FromMilliseconds(100);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
     private readonly SurvivalScope _scope = stage.Scope;
@@ -33,7 +36,7 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
         if (stage.Backlog.HasEarlyEffects) return RoundFacts.OfEarlyEffects(FailoverRounds.Crash);
         while (plan.Group is { } unfed && !marks.ContainsKey(unfed)) plan.EndAcknowledgement();
         if (plan.Group is { } group) _watch = new(stage, _service, group, marks[group]);
-        var own = marks.Keys.Where(one => stage.Roles.ConsumersOf(one).Contains(_service)).ToList();
+        var own = OwnGroups(marks.Keys);
         var victims = stage.Services.Aim(one => one == _service);
         if (_send is not null) await _send.HoldAsync(token).ConfigureAwait(false);
 
@@ -50,7 +53,8 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
             flow.Stop();
             errors = await AfterKillAsync(victims, token).ConfigureAwait(false);
             var ofOthers = marks.ExceptBy(own, static one => one.Key);
-            if (!plan.WasMissed && _areOthersHeld) await downtime.RunAsync(ofOthers, token).ConfigureAwait(false);
+            var othersHaveBacklog = _areOthersHeld && own.TrueForAll(IsSurelyOwn);
+            if (!plan.WasMissed && othersHaveBacklog) await downtime.RunAsync(ofOthers, token).ConfigureAwait(false);
         }
         finally
         {
@@ -61,6 +65,15 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
         await flow.DisposeAsync().ConfigureAwait(false);
         return Conclude(age, downtime) with { EarlierErrors = errors };
     }
+
+    /// <summary>A moment needs each group that may be the service's. A crash without one holds back all that may be another's.</summary>
+    private List<ActiveGroup> OwnGroups(IEnumerable<ActiveGroup> groups)
+    {
+        var hasMoment = _send is not null || _watch is not null;
+        return [.. groups.Where(group => hasMoment ? stage.Roles.ConsumersOf(group).Contains(_service) : IsSurelyOwn(group))];
+    }
+
+    private bool IsSurelyOwn(ActiveGroup group) => stage.Roles.ConsumersOf(group).SequenceEqual([_service]);
 
     /// <returns>A timestamp before the acknowledgement that the crash follows; null when it follows none.</returns>
     private async Task<long?> UntilMomentsAsync(IReadOnlyCollection<ActiveGroup> groups, CancellationToken token)
@@ -115,28 +128,49 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
     private RoundFacts Conclude(TimeSpan? age, Downtime downtime)
     {
         var group = _watch?.Progress.Group;
-        List<string> moments = [];
-        var sender = _send is { IsCertain: true } ? "it" : "a service";
-        if (_send is { IsStored: true }) moments.Add($"before {sender} heard that its send to topic {_send.Topic} was stored");
-        else if (_send is not null) NoteMissing($"between a send to topic {_send.Topic} and its answer", "it awaited no such send");
-        if (_send is not null) plan.EndSend();
-
-        var wasTriedAlone = group is not null && _send is null;
-        if (age is { } known) moments.Add($"within {(long)known.TotalMilliseconds + 1} ms of an acknowledgement in group {group!.Name}");
-        else if (wasTriedAlone && !_sawAcknowledgement) NoteMissing($"after an acknowledgement in group {group!.Name}", "none was seen");
-        if (age is null && wasTriedAlone && _sawAcknowledgement) plan.NoteLateness();
-        else if (age is not null || wasTriedAlone) plan.EndAcknowledgement();
-
+        string?[] moments = [_send is null ? null : ConcludeSend(_send), group is null ? null : ConcludeAcknowledgement(group, age)];
+        var when = string.Join(", and", moments.OfType<string>().Select(static moment => " " + moment));
         plan.WasMissed |= downtime.HasRun;
-        var story = $"{_service.Name} died alone{(moments.Count == 0 ? "" : ", ")}{string.Join(", and ", moments)}.{downtime.Story}";
-        return new(FailoverRounds.Crash, story)
+        return new(FailoverRounds.Crash, $"{_service.Name} died alone{when}.{downtime.Story}")
         {
             Crashed = [_service],
             Acknowledged = age is null ? null : group,
+            HasFailedCalls = downtime.HasRun && stage.Services.IsReferenced(_service),
             Unanswered = _send is { IsStored: true } ? _send : null,
         };
+    }
 
-        void NoteMissing(string moment, string reason) =>
-            _scope.Note($"{_service.Name} didn't crash {moment}, because {reason} in {SurvivalScope.Seconds(_scope.TimeToTopic)}.");
+    /// <returns>The moment in words; null when the crash has missed it.</returns>
+    private string? ConcludeSend(UnansweredSend send)
+    {
+        plan.EndSend();
+        if (!send.IsStored) return Missing($"between a send to topic {send.Topic} and its answer", "it awaited no such send");
+        if (!send.IsCertain) _scope.Note($"The call can't tell who sends to topic {send.Topic}, so it awaited no repeated send there.");
+        return $"before {(send.IsCertain ? "it" : "a service")} heard that its send to topic {send.Topic} was stored";
+    }
+
+    /// <inheritdoc cref="ConcludeSend"/>
+    private string? ConcludeAcknowledgement(ActiveGroup group, TimeSpan? age)
+    {
+        // The held send may have blocked the handlers, so the next crash tries again.
+        if (age is null && _send is not null) return null;
+        if (age is null && _sawAcknowledgement)
+        {
+            plan.NoteLateness();
+            return null;
+        }
+
+        plan.EndAcknowledgement();
+        if (age is not { } known) return Missing($"after an acknowledgement in group {group.Name}", "none was seen");
+        var time = $"{(long)known.TotalMilliseconds + 1} ms";
+        if (known > Prompt)
+            _scope.Note($"Work that group {group.Name} puts off for less than {time} is untested, as the kill was late.");
+        return $"within {time} of an acknowledgement in group {group.Name}";
+    }
+
+    private string? Missing(string moment, string reason)
+    {
+        _scope.Note($"{_service.Name} didn't crash {moment}, because {reason} in {SurvivalScope.Seconds(_scope.TimeToTopic)}.");
+        return null;
     }
 }

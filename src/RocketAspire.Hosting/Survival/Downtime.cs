@@ -36,6 +36,8 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
         List<BacklogWatch> watches = [.. marks.Select(mark => new BacklogWatch(stage.Scope, mark.Key, mark.Value, ends, brokers))];
         // The first reading has the failures before the crash.
         await ReadAsync(watches, token).ConfigureAwait(false);
+        // A group without members has turned out to be the dead service's.
+        watches.RemoveAll(static watch => watch.Group.Kind != ConsumerKind.Hidden && !watch.HasMembers);
         await stage.Hold.ReleaseOnMastersAsync(watches.ConvertAll(static watch => watch.Group), token).ConfigureAwait(false);
         await Task.WhenAll(FollowHandlersAsync(watches, token), PlaceAsync(token)).ConfigureAwait(false);
     }

@@ -44,6 +44,9 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
     /// <summary>The group whose service has died right after an acknowledgement.</summary>
     public string? Acknowledged { get; init; }
 
+    /// <summary>Whether the other groups may have called that service in vain.</summary>
+    public bool HasFailedCalls { get; init; }
+
     private List<TopicSighting> Passed => topics.FindAll(static topic => topic.Ids > 0);
 
     public Hop OfLost()
@@ -113,13 +116,14 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
         return readers.LastOrDefault(static found => found.Count > 0) ?? [];
     }
 
-    /// <summary>The groups that have got the order and passed it on to no other group, or else the one that the crash has hit.</summary>
+    /// <summary>The groups that have got the order and passed it on to no other group, and the one that the crash has hit.</summary>
     private List<HopGroup> LastGroups()
     {
         var reached = groups.FindAll(group => Passed.Exists(topic => group.Topics.Contains(topic.Topic)));
-        if (reached.Find(group => group.Name == Acknowledged) is { } hit) return [hit];
+        var hit = reached.FindAll(group => group.Name == Acknowledged);
+        if (hit.Count > 0 && !HasFailedCalls) return hit;
         var consumed = Passed.Where(topic => groups.Exists(group => group.Topics.Contains(topic.Topic)));
-        var last = reached.Except(consumed.SelectMany(GroupsBefore)).ToList();
+        var last = reached.Except(consumed.SelectMany(GroupsBefore)).Union(hit).ToList();
         return last.Count > 0 ? last : reached;
     }
 

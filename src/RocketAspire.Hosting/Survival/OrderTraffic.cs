@@ -34,6 +34,20 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
         brokers.ReadAsync(
             $"the messages of topic {topic}", masters => PullAsync(masters, topic, since ?? start, keep, int.MaxValue), token);
 
+    /// <summary>Counts the messages behind a mark that the group's handlers get.</summary>
+    /// <param name="mark">Null counts all messages of the check.</param>
+    public async Task<int> CountForAsync(ActiveGroup group, TopicEnds? mark, CancellationToken token)
+    {
+        var count = 0;
+        foreach (var topic in group.Topics)
+        {
+            var handled = await ReadMessagesAsync(topic, mark, message => group.Handles(topic, message), token).ConfigureAwait(false);
+            count += handled.Count(static isHandled => isHandled);
+        }
+
+        return count;
+    }
+
     /// <summary>Returns what <paramref name="keep"/> makes of the last messages of each topic.</summary>
     public Task<List<(string Topic, T Kept)>> ReadLatestAsync<T>(Func<StoredMessage, T> keep, CancellationToken token) =>
         brokers.ReadAsync("the last messages", async masters =>
@@ -143,7 +157,7 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
             if (topics.Count == 0) continue;
             var group = _groups[name] = _groups.GetValueOrDefault(name) ?? new(name);
             group.Topics.UnionWith(topics);
-            group.ClientIds.UnionWith(members?.Connections.Select(static one => one.ClientId) ?? []);
+            if (members is not null) group.NoteMembers(members);
             if (GroupAttributes.LiteTopicOf(config) is not null) group.Kind = ConsumerKind.Lite;
             if (group.Kind == ConsumerKind.Hidden) group.Kind = await KindOfAsync(group, master, members).ConfigureAwait(false);
 

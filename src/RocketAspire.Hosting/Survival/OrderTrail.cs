@@ -25,7 +25,7 @@ internal sealed record OrderTrail(List<TopicSighting> Topics, List<string> GaveU
     public static async Task<OrderTrail> ReadAsync(SurvivalStage stage, TrackedOrder order, CancellationToken token)
     {
         var examples = stage.Ledger.Orders.Where(static one => one is { Moment: OrderMoment.Healthy, Effects: 1 })
-            .Take(MostExamples).ToList();
+            .TakeLast(MostExamples).ToList();
         List<(TopicSighting Sighting, long StoredMs)> topics = [];
         foreach (var topic in stage.Traffic.Topics)
         {

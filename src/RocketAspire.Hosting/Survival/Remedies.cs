@@ -47,11 +47,12 @@ internal static class Remedies
     {
         var crashed = facts.Crashed.Select(static service => service.Name).ToList();
         var hasDied = hop.Groups.Exists(group => group.Services.Intersect(crashed).Any());
+        var hasSurvived = hop.Groups.Exists(group => group.Services.Except(crashed).Any());
         var metFault = order.Moment != OrderMoment.Healthy;
         var metFailingSend = metFault && (hasDied || facts.Round != FailoverRounds.Crash);
         List<string> causes = [];
         if (metFault && hasDied) causes.Add("it returned Success before its work was saved, so finish the work first");
-        if (metFault && !hasDied && facts.Round == FailoverRounds.Crash)
+        if (metFault && hasSurvived && facts.Round == FailoverRounds.Crash)
             causes.Add($"it hid a failed call to {string.Join(" or ", crashed)}, so let that exception pass");
         if (metFailingSend && hop.Kind == HopKind.FollowUp)
             causes.Add("it hid a failed send, or committed first and then skipped the retry, so send through the outbox");

@@ -100,9 +100,8 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
 
     private async Task<RocketMQFailoverException> ExplainAsync(RoundVerdict verdict, CancellationToken token)
     {
-        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
         Dictionary<TrackedOrder, Hop> hops = [];
-        foreach (var order in verdict.Followed) hops[order] = await FindHopAsync(order, token).ConfigureAwait(false);
+        foreach (var order in verdict.Followed) hops[order] = await TryFindHopAsync(order, token).ConfigureAwait(false);
 
         // Consumers, retries and dead letters matter only where a group hasn't done its work.
         var needsGroups = hops.Count == 0
@@ -114,14 +113,30 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         return verdict.ToException(hops, ofGroups + facts.EarlierErrors + errors);
     }
 
+    private async Task<Hop> TryFindHopAsync(TrackedOrder order, CancellationToken token)
+    {
+        try
+        {
+            return await FindHopAsync(order, token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!token.IsCancellationRequested)
+        {
+            // No failure of the explanation may replace the verdict.
+            stage.Scope.Say($"order {order} can't be followed: {e.Message}");
+            return new(HopKind.Unknown, [], "");
+        }
+    }
+
     private async Task<Hop> FindHopAsync(TrackedOrder order, CancellationToken token)
     {
+        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
         var trail = await OrderTrail.ReadAsync(stage, order, token).ConfigureAwait(false);
         var finder = new HopFinder(trail.Topics, stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf), SendersOf)
         {
             GaveUp = trail.GaveUp,
             Behind = trail.Behind,
             Acknowledged = facts.Acknowledged?.Name,
+            HasFailedCalls = facts.HasFailedCalls,
         };
         return order.IsDoubled ? finder.OfDoubled() : finder.OfLost();
 

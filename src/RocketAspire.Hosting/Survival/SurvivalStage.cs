@@ -55,6 +55,9 @@ internal sealed record RoundFacts(FailoverRounds Round, string Story)
     /// <summary>The group whose service has died right after an acknowledgement.</summary>
     public ActiveGroup? Acknowledged { get; init; }
 
+    /// <summary>Whether other services may have called the crashed one in vain.</summary>
+    public bool HasFailedCalls { get; init; }
+
     /// <summary>The send whose answer a service has died without.</summary>
     public UnansweredSend? Unanswered { get; init; }
 

@@ -7,7 +7,8 @@ namespace RocketAspire.Hosting.Survival;
 internal sealed class UnansweredSend(SurvivalStage stage, IResource service, string topic)
 {
     private TopicEnds _mark = new();
-    private List<string> _unanswered = [];
+    private List<StoredMessage> _unanswered = [];
+    private int _earlierOrders;
 
     public string Topic => topic;
 
@@ -18,24 +19,29 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
 
     private bool IsOnlySender => stage.Roles.SendersOf(topic).Count == 1;
 
+    /// <summary>Our brokers name the held sends, so the mark must miss none. On the others, each send behind the mark counts.</summary>
     public async Task HoldAsync(CancellationToken token)
     {
+        _earlierOrders = stage.Ledger.Orders.Count;
+        if (stage.Answers.HasFault) _mark = await stage.Traffic.ReadEndsAsync([topic], token).ConfigureAwait(false);
         await stage.Answers.HoldAsync(topic).ConfigureAwait(false);
-        _mark = await stage.Traffic.ReadEndsAsync([topic], token).ConfigureAwait(false);
+        if (!stage.Answers.HasFault) _mark = await stage.Traffic.ReadEndsAsync([topic], token).ConfigureAwait(false);
     }
 
     /// <summary>Sets <see cref="IsStored"/> when a broker has a send of the service.</summary>
     public async Task ReadAsync(CancellationToken token)
     {
-        var isReported = IsOnlySender && await stage.Answers.HasAnswerAsync().ConfigureAwait(false);
-        IsStored = isReported || (await ReadNewAsync(token).ConfigureAwait(false)).Count > 0;
+        // This also knows of a delayed or transactional message, which is in no topic yet.
+        var needsNoMessage = IsOnlySender && stage.Answers.HasFault;
+        if (needsNoMessage) IsStored = (await stage.Answers.ReadUnansweredAsync().ConfigureAwait(false)).Count > 0;
+        else IsStored = (await ReadUnansweredAsync(token).ConfigureAwait(false)).Count > 0;
     }
 
     /// <summary>Notes the sends that the service has died with. Call it before the brokers answer again.</summary>
     public async Task CloseAsync(CancellationToken token)
     {
         var end = await stage.Traffic.ReadEndsAsync([topic], token).ConfigureAwait(false);
-        if (IsCertain) _unanswered = await ReadNewAsync(token).ConfigureAwait(false);
+        if (IsCertain) _unanswered = await ReadUnansweredAsync(token).ConfigureAwait(false);
         _mark = end;
     }
 
@@ -43,26 +49,40 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     /// A service that has accepted an order can't know that the message is stored, so it sends it again. A relay may first wait for its
     /// lease, and the second effect would then come after the round.
     /// </summary>
-    /// <returns>Null when each such order has a new message.</returns>
+    /// <returns>Null when each such message has come again.</returns>
     public async Task<string?> WhyNotRepeatedAsync(CancellationToken token)
     {
-        var owed = stage.Ledger.Orders.FindAll(order => order.IsAccepted && _unanswered.Exists(order.Mark.IsIn));
-        if (owed.Count == 0) return null;
-        var repeated = await ReadNewAsync(token).ConfigureAwait(false);
-        var missing = owed.Find(order => !repeated.Exists(order.Mark.IsIn));
-        return missing is null ? null : $"{service.Name} hasn't sent order {missing} to topic {topic} again";
+        if (_unanswered.Count == 0) return null;
+        var later = await ReadOwnAsync(token).ConfigureAwait(false);
+        var isSettled = _unanswered.TrueForAll(message => IsSettled(message, later));
+        return isSettled ? null : $"{service.Name} hasn't repeated its unanswered send to topic {topic}";
     }
 
-    /// <summary>The texts of the service's messages behind the mark.</summary>
-    private async Task<List<string>> ReadNewAsync(CancellationToken token)
+    /// <summary>A service owes nothing for an order that it hasn't accepted.</summary>
+    private bool IsSettled(StoredMessage message, List<StoredMessage> later)
     {
-        var texts = await stage.Traffic.ReadMessagesAsync(topic, _mark, TextIfOwn, token).ConfigureAwait(false);
-        return [.. texts.OfType<string>()];
+        var text = OrderMark.TextOf(message);
+        if (stage.Ledger.Orders.Find(one => one.Mark.IsIn(text)) is { } order)
+            return !order.IsAccepted || later.Exists(one => order.Mark.IsIn(OrderMark.TextOf(one)));
 
-        string? TextIfOwn(StoredMessage message)
-        {
-            var isOfOtherService = (stage.Roles.OfMessage(message) ?? service) != service;
-            return isOfOtherService ? null : OrderMark.TextOf(message);
-        }
+        var refused = stage.Ledger.Orders.Skip(_earlierOrders)
+            .Where(static one => one is { Moment: OrderMoment.AroundCrash, IsAccepted: false });
+        var mayBeRefused = topic == stage.Traffic.Topics[0] && refused.Any();
+        return mayBeRefused || later.Exists(one => one.Id == message.Id || one.Body.Span.SequenceEqual(message.Body.Span));
+    }
+
+    private async Task<List<StoredMessage>> ReadUnansweredAsync(CancellationToken token)
+    {
+        var own = await ReadOwnAsync(token).ConfigureAwait(false);
+        if (!stage.Answers.HasFault) return own;
+        var held = await stage.Answers.ReadUnansweredAsync().ConfigureAwait(false);
+        return own.FindAll(message => held.Contains(message.Received.OffsetMessageId));
+    }
+
+    /// <summary>The messages behind the mark, except those that are known to be of another service.</summary>
+    private async Task<List<StoredMessage>> ReadOwnAsync(CancellationToken token)
+    {
+        var messages = await stage.Traffic.ReadMessagesAsync(topic, _mark, static message => message, token).ConfigureAwait(false);
+        return messages.FindAll(message => (stage.Roles.OfMessage(message) ?? service) == service);
     }
 }

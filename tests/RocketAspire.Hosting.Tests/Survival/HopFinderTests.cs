@@ -48,6 +48,8 @@ public sealed class HopFinderTests
         var hop = new HopFinder(Trail(1, 1), Groups, SendersOf) { Acknowledged = "judges" }.OfLost();
 
         Assert.Equal((HopKind.Effect, "judges"), (hop.Kind, Assert.Single(hop.Groups).Name));
+        var called = new HopFinder(Trail(1, 1), Groups, SendersOf) { Acknowledged = "judges", HasFailedCalls = true }.OfLost();
+        Assert.Equal(["mailers", "auditors", "judges"], called.Groups.Select(static group => group.Name));
     }
 
     private static HopFinder Finder(int claims, int decisions) => new(Trail(claims, decisions), Groups, SendersOf);
