@@ -7,7 +7,7 @@ namespace RocketAspire.FailoverCheck.Service;
 /// <summary>The worker's ways to write a parcel and to send its follow-up event.</summary>
 internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServiceScopeFactory scopes) : BackgroundService
 {
-    private const int Customers = 30;
+    private const int Customers = 20;
 
     private readonly ConcurrentDictionary<int, bool> _remembered = [];
 

@@ -34,7 +34,7 @@ internal sealed class CrashPlan
     /// <summary>Returns a plan for each service that may crash, and notes each moment that none of them has.</summary>
     public static async Task<List<CrashPlan>> ForEachServiceAsync(SurvivalStage stage, CancellationToken token)
     {
-        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
+        await stage.Roles.LearnSendersAsync(stage.Traffic, token).ConfigureAwait(false);
         foreach (var group in stage.Traffic.Groups.Where(group => stage.Roles.ConsumersOf(group).Count == 0))
             stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because no service of the AppHost runs it.");
         List<CrashPlan> plans = [];

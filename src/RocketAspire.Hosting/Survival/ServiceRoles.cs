@@ -13,6 +13,9 @@ namespace RocketAspire.Hosting.Survival;
 /// </summary>
 internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices services, TestedBrokers brokers)
 {
+    /// <summary>Clients tell a broker their id every 30 s.</summary>
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(35);
+
     private readonly Dictionary<int, IResource> _processes = [];
     private readonly Dictionary<string, string> _clientsByAddress = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, IResource Service)> _consumers = [];
@@ -33,6 +36,16 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
             if (service is not null) _senders.Add((topic, service));
         }
     }
+
+    /// <summary>Also waits for the heartbeat of a producer whose messages have ids of the application's own.</summary>
+    public Task LearnSendersAsync(OrderTraffic traffic, CancellationToken token) => scope.TryUntilAsync(HeartbeatInterval, async () =>
+    {
+        await LearnAsync(traffic, token).ConfigureAwait(false);
+        var unclear = traffic.Topics.Find(topic => !KnowsSenderOf(topic) && SendersOf(topic).Count > 1);
+        if (unclear is null || _processes.Count == 0) return null;
+        await Task.Delay(TimeSpan.FromSeconds(1), token).ConfigureAwait(false);
+        return unclear;
+    }, token);
 
     /// <summary>Empty when only the test's own process runs the group.</summary>
     public List<IResource> ConsumersOf(ActiveGroup group)
