@@ -22,26 +22,29 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
     public async Task<long?> ReadAsync(CancellationToken token)
     {
         var began = Stopwatch.GetTimestamp();
-        var isNew = false;
-        var failure = await stage.Brokers.AskAsync(async reading =>
+        bool? isNew = null;
+        await stage.Brokers.AskAsync(async reading =>
         {
             var masters = TestedBrokers.MastersOf(reading);
-            isNew = await (group.ReportsOffsets ? AskMembersAsync(masters) : AskBrokersAsync(token)).ConfigureAwait(false);
+            if (group.ReportsOffsets) isNew = await AskMembersAsync(masters).ConfigureAwait(false);
+            else isNew = await AskBrokersAsync(token).ConfigureAwait(false);
             return null;
         }, token).ConfigureAwait(false);
-        if (failure is not null) return null;
+        if (isNew is null) return null;
         var before = Interlocked.Exchange(ref _lastBegan, began);
-        return isNew ? before : null;
+        return isNew.Value ? before : null;
     }
 
-    private async Task<bool> AskMembersAsync(List<BrokerReading> masters)
+    /// <returns>Null when no member answers, which says nothing about the time of its next news.</returns>
+    private async Task<bool?> AskMembersAsync(List<BrokerReading> masters)
     {
         var questions = from master in masters
             from topic in @group.Topics
             select GroupPosition.TryAskStatusAsync(master, topic, @group.Name);
         var answers = await Task.WhenAll(questions).ConfigureAwait(false);
         var clients = answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []);
-        var own = clients.Where(client => (stage.Roles.OfClient(client.Key) ?? service) == service);
+        var own = clients.Where(client => (stage.Roles.OfClient(client.Key) ?? service) == service).ToList();
+        if (own.Count == 0) return null;
         var isNew = false;
         foreach (var (queue, offset) in own.SelectMany(static client => client.Value))
         {

@@ -10,8 +10,6 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
     private readonly List<string> _groups = [];
     private bool _hasOrders;
 
-    public bool HasRun { get; private set; }
-
     /// <summary>Empty, or a blank and a sentence.</summary>
     public string Story => (_groups.Count > 0, _hasOrders) switch
     {
@@ -24,7 +22,6 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
     /// <param name="marks">The held groups of the other services, with the ends of their queues before the backlog.</param>
     public async Task RunAsync(IEnumerable<KeyValuePair<ActiveGroup, TopicEnds>> marks, CancellationToken token)
     {
-        HasRun = true;
         var parked = new ParkedCalls(dead);
         await using (parked.ConfigureAwait(false)) await MeetAsync(marks, token).ConfigureAwait(false);
     }

@@ -1,7 +1,7 @@
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Places one order after the other in the background. Nothing else may use the ledger until the flow is stopped.</summary>
-internal sealed class OrderFlow : IAsyncDisposable
+internal sealed class OrderFlow
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
@@ -23,10 +23,10 @@ internal sealed class OrderFlow : IAsyncDisposable
     }
 
     /// <summary>Waits for the last order's answer.</summary>
-    public async ValueTask DisposeAsync()
+    public Task EndAsync()
     {
         Stop();
-        await _flowing.ConfigureAwait(false);
+        return _flowing;
     }
 
     private async Task FlowAsync(CancellationToken token)

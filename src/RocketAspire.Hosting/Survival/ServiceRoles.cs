@@ -87,8 +87,8 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     [GeneratedRegex("@([0-9]{1,9})[#@]")]
     private static partial Regex ClientId();
 
-    /// <summary>An address of IPv4 or IPv6, two bytes of the process id, and ten further bytes.</summary>
-    [GeneratedRegex("^(?:[0-9A-F]{8}|[0-9A-F]{32})([0-9A-F]{4})[0-9A-F]{20}$")]
+    /// <summary>Two bytes of the process id follow an IP address, or in a gRPC client a version and a MAC address.</summary>
+    [GeneratedRegex("^(?:(?:[0-9A-F]{8}|[0-9A-F]{32})(?<1>[0-9A-F]{4})[0-9A-F]{20}|01[0-9A-F]{12}(?<1>[0-9A-F]{4})[0-9A-F]{16})$")]
     private static partial Regex MessageId();
 
     private async Task<string?> ReadProducersAsync(ClusterReading reading)
