@@ -58,7 +58,7 @@ public sealed class DesignTable
 
         Assert.Equal(topology == Shops.AsyncPair ? FailoverCause.Topology : FailoverCause.Service, failure.Cause);
         Assert.Empty(failure.DoubledIds);
-        if (design != Design.CoarseKey) await shop.AssertStaysLostAsync(failure);
+        await shop.AssertStaysLostAsync(failure);
     }
 
     [Theory]
@@ -76,14 +76,13 @@ public sealed class DesignTable
 
     private static async Task<RocketMQFailoverException> FailureAsync(ShopApplication shop, FailoverRounds round, string hop, string remedy)
     {
-        // A service that has just started is slow, so its first orders get the usual time.
-        await shop.CheckAsync(new() { Rounds = FailoverRounds.None });
+        // A service that has just started is slow, so its first order gets the usual time.
+        await shop.AssertRunsAsync(id: 1);
 
         var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(() => shop.CheckAsync(ShopApplication.ExpectingLoss(round)));
 
         TestContext.Current.TestOutputHelper!.WriteLine(failure.Message);
-        // The key repeats after a number of orders, which a slow start reaches sooner.
-        if (!remedy.Contains("a key of its own", StringComparison.Ordinal)) Assert.Equal(round, failure.Round);
+        Assert.Equal(round, failure.Round);
         Assert.Contains(hop, failure.Message, StringComparison.Ordinal);
         Assert.Contains(remedy, failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("warn: RocketAspire", failure.Message, StringComparison.Ordinal);

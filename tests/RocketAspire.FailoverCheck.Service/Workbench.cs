@@ -7,7 +7,7 @@ namespace RocketAspire.FailoverCheck.Service;
 /// <summary>The worker's ways to write a parcel and to send its follow-up event.</summary>
 internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServiceScopeFactory scopes) : BackgroundService
 {
-    private const int Customers = 20;
+    private const int Customers = 13;
 
     private readonly ConcurrentDictionary<int, bool> _remembered = [];
 
@@ -43,8 +43,9 @@ internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServ
     {
         switch (chosen.Design)
         {
+            // The check counts up from a multiple of 10,000, so the orders of the outage have the customers of the first ones.
             case Design.CoarseKey:
-                return await db.TryAddParcelAsync(id, $"customer {id % Customers}", token);
+                return await db.TryAddParcelAsync(id, $"customer {id % 10_000 % Customers}", token);
             case Design.SkipsRetry:
                 return await db.TryAddParcelAsync(id, messageId, token);
             case Design.RelaysWithLease or Design.RelaysWithNewId:
