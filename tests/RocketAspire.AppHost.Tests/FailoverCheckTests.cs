@@ -22,7 +22,7 @@ public sealed class FailoverCheckTests
         string[] leftOut = ["Crash", "Redelivery", "LostDisk"];
         Assert.Equal(leftOut.Select(static round => $"The options leave out the round {round}."), report.Notes);
         Assert.Equal(
-            "The orders passed the topics Orders from api, Parcels from api; and group packers of api, group notifiers of api.",
+            "The orders passed topic Orders from api, topic Parcels from api; and group packers of api, group notifiers of api.",
             report.Covered[0]);
     }
 

@@ -35,7 +35,7 @@ public sealed class DesignTable
         var unmet = report.Notes.Where(static note => note.Contains("didn't run during the outage", StringComparison.Ordinal));
         if (design is not (Design.Pop or Design.Ordered)) Assert.Empty(unmet);
         string[] moments = ["send to topic Orders", "send to topic Parcels", "in group packers", "in group notifiers"];
-        Assert.StartsWith("The orders passed the topics Orders from api, Parcels from ", report.Covered[0], StringComparison.Ordinal);
+        Assert.StartsWith("The orders passed topic Orders from api, topic Parcels", report.Covered[0], StringComparison.Ordinal);
         Assert.All(moments, moment => Assert.Contains(report.Covered, line => line.Contains(moment, StringComparison.Ordinal)));
     }
 

@@ -22,7 +22,8 @@ internal sealed class GetAllProducerInfoProcessor(ProducerTable producers, TimeP
         var seenAt = time.GetUtcNow() - time.GetElapsedTime(client.SeenAt);
         return new(
             client.ClientId,
-            client.Connection.RemoteEndPoint.Address.ToString(),
+            // Apache writes the address as Java does.
+            "/" + described.ClientAddr,
             described.Language,
             described.Version,
             seenAt.ToUnixTimeMilliseconds()

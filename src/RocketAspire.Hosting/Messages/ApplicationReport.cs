@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Readiness;
@@ -11,8 +10,7 @@ internal static class ApplicationReport
 {
     private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(10);
 
-    /// <param name="ignored">The report leaves out errors that it matches.</param>
-    public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services, Regex? ignored = null)
+    public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services, IgnoredErrors? ignored = null)
     {
         var errors = await ErrorsAsync(ProgramsOf(services), services, "", ignored).ConfigureAwait(false);
         var problems = ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes);
@@ -23,7 +21,8 @@ internal static class ApplicationReport
     }
 
     /// <param name="when">Empty, or which earlier run the log is of. It follows the name of each service.</param>
-    public static async Task<string> ErrorsAsync(IEnumerable<IResource> programs, IServiceProvider services, string when, Regex? ignored)
+    public static async Task<string> ErrorsAsync(
+        IEnumerable<IResource> programs, IServiceProvider services, string when, IgnoredErrors? ignored)
     {
         var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services, when, ignored))).ConfigureAwait(false);
         return string.Concat(reports);
@@ -38,7 +37,7 @@ internal static class ApplicationReport
         && !resource.Annotations.OfType<ResourceRelationshipAnnotation>()
             .Any(static relation => relation is { Type: "Parent", Resource: RocketMQClusterResource });
 
-    private static async Task<string> DescribeAsync(IResource program, IServiceProvider services, string when, Regex? ignored)
+    private static async Task<string> DescribeAsync(IResource program, IServiceProvider services, string when, IgnoredErrors? ignored)
     {
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(program.Name, out var current);
         if (current?.Snapshot.IsHidden == true) return "";

@@ -13,6 +13,8 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
 {
     public const string Broadcasting = "BROADCASTING";
 
+    private const int MostSkipped = 32;
+
     private readonly Dictionary<(string Topic, int Id), long> _offsets = [];
     private bool _isLite;
 
@@ -67,6 +69,7 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
         var unfinished = queues.FindAll(queue => Left(queue) > 0);
         foreach (var ofSource in unfinished.GroupBy(static queue => queue.Topic))
             await AskMembersAsync(ofSource.Key, ofSource).ConfigureAwait(false);
+        foreach (var queue in unfinished.Where(queue => queue.Topic == topic)) await SkipOtherTagsAsync(queue).ConfigureAwait(false);
         Ready = queues.Sum(Left);
         return this;
     }
@@ -112,6 +115,17 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
             var reported = ReportedOffsets(status, queue.Id);
             _offsets[key] = IsBroadcast ? reported.Min() : Math.Max(_offsets[key], reported.Max());
         }
+    }
+
+    /// <summary>A member passes the messages of other tags only when its waiting pull ends, up to 20 s later.</summary>
+    private async Task SkipOtherTagsAsync(QueueRange queue)
+    {
+        var filter = Members?.Subscriptions.FirstOrDefault(one => one.Topic == topic);
+        if (filter is not { IsTagType: true, Tags.Count: > 0 }) return;
+        var left = queue.From(OffsetOf(queue.Id)).Take(MostSkipped);
+        var messages = await broker.PullAsync(left, record => new RocketMQReceivedMessage(record, broker.Group!)).ConfigureAwait(false);
+        var ofOthers = messages.TakeWhile(message => !filter.Tags.Contains(message.Tag));
+        if (ofOthers.LastOrDefault() is { } last) _offsets[(topic, queue.Id)] = last.QueueOffset + 1;
     }
 
     /// <summary>One offset for each client; 0 for a client that doesn't have the queue.</summary>

@@ -1,7 +1,11 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Hosting.Messages;
+
+/// <summary>The entries that a report leaves out: those that match, and the older ones.</summary>
+internal sealed record IgnoredErrors(Regex Texts, DateTimeOffset Before);
 
 /// <summary>Picks the errors and warnings out of a service's console output, whichever logger wrote it.</summary>
 internal static partial class LogErrors
@@ -14,11 +18,11 @@ internal static partial class LogErrors
     /// Returns the last entry of each kind, in one line with the first frame of its stack. An outage makes a client repeat its warnings,
     /// which must not push a handler's error out, so entries with a stack are kept first.
     /// </summary>
-    /// <param name="ignored">Entries that it matches don't count.</param>
-    public static List<string> Last(IEnumerable<string> output, Regex? ignored = null)
+    public static List<string> Last(IEnumerable<string> output, IgnoredErrors? ignored = null)
     {
-        var kinds = Entries(output).Where(static entry => Problem().IsMatch(entry[0]))
-            .Where(entry => ignored?.IsMatch(string.Join(' ', entry)) != true)
+        var recent = output.SkipWhile(line => TimeOf(line) < ignored?.Before);
+        var kinds = Entries(recent).Where(static entry => Problem().IsMatch(entry[0]))
+            .Where(entry => ignored?.Texts.IsMatch(string.Join(' ', entry)) != true)
             .Select(static (entry, index) => (Index: index, Text: Summary(entry), HasStack: entry.Exists(IsFrame)))
             .GroupBy(static entry => WordWithDigit().Replace(entry.Text, ""))
             .Select(static same => (Entry: same.Last(), Count: same.Count())).ToList();
@@ -48,6 +52,10 @@ internal static partial class LogErrors
         var lines = entry.TakeWhile(static line => !IsFrame(line)).Take(MostLines).Concat(entry.Where(IsFrame).Take(1));
         return string.Join(" | ", lines.Select(static line => MessageLine.Shorten(line, MaxLineLength)));
     }
+
+    /// <summary>Aspire begins each line with its time.</summary>
+    private static DateTimeOffset? TimeOf(string line) =>
+        DateTimeOffset.TryParse(line.Split(' ', 2)[0], CultureInfo.InvariantCulture, out var time) ? time : null;
 
     private static bool IsFrame(string line) => line.StartsWith("at ", StringComparison.Ordinal);
 

@@ -107,8 +107,11 @@ internal sealed class CrashMoments
     {
         _plan.EndSend();
         if (!send.IsStored) return Missing($"between a send to topic {send.Topic} and its answer", "it awaited no such send");
-        if (!send.IsCertain) _scope.Note($"The call can't tell who sends to topic {send.Topic}, so it awaited no repeated send there.");
-        return $"before {(send.IsCertain ? "it" : "a service")} heard that its send to topic {send.Topic} was stored";
+        if (send.IsCertain) return $"before it heard that its send to topic {send.Topic} was stored";
+        _scope.Note(
+            $"The call can't tell which service sends to topic {send.Topic}, so a send that is repeated late is untested. "
+            + "Give only its sender a reference to that topic.");
+        return $"while a send to topic {send.Topic} had no answer";
     }
 
     /// <inheritdoc cref="ConcludeSend"/>

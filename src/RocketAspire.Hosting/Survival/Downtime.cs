@@ -13,8 +13,8 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
     /// <summary>Empty, or a blank and a sentence.</summary>
     public string Story => (_groups.Count > 0, _hasOrders) switch
     {
-        (true, true) => $" It stayed down for new orders and for the handlers of group {Names.List(_groups)}.",
-        (true, false) => $" It stayed down for the handlers of group {Names.List(_groups)}.",
+        (true, true) => $" It stayed down for new orders and for the handlers of {Names.List(_groups)}.",
+        (true, false) => $" It stayed down for the handlers of {Names.List(_groups)}.",
         (false, true) => " It stayed down for new orders.",
         _ => "",
     };
@@ -54,7 +54,7 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
         var limit = stage.Scope.Options.CallTimeout;
         var open = watches.ToList();
         await stage.Scope.TryUntilAsync(limit, WhyOpenAsync, token).ConfigureAwait(false);
-        _groups.AddRange(watches.Except(open).Select(static watch => watch.Group.Name));
+        _groups.AddRange(watches.Except(open).Select(static watch => $"group {watch.Group.Name}"));
         foreach (var watch in open)
         {
             stage.Scope.Note(

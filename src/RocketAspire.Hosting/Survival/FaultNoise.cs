@@ -9,14 +9,17 @@ internal static partial class FaultNoise
 {
     /// <summary>Call it before their next start, at which Aspire drops their logs.</summary>
     public static Task<string> ErrorsBeforeCrashAsync(SurvivalScope scope, IEnumerable<IResource> crashed) =>
-        ApplicationReport.ErrorsAsync(crashed, scope.Host, " before its crash", Expected());
+        ApplicationReport.ErrorsAsync(crashed, scope.Host, " before its crash", Ignored(scope));
 
     public static Task<string> ErrorsAsync(SurvivalScope scope) =>
-        ApplicationReport.ErrorsAsync(ApplicationReport.ProgramsOf(scope.Host), scope.Host, "", Expected());
+        ApplicationReport.ErrorsAsync(ApplicationReport.ProgramsOf(scope.Host), scope.Host, "", Ignored(scope));
 
     /// <summary>Also has the cluster's time line, for a round that couldn't run.</summary>
     public static Task<string> ReportAsync(SurvivalScope scope) =>
-        ApplicationReport.ReadAsync(scope.Cluster.Resource, scope.Host, Expected());
+        ApplicationReport.ReadAsync(scope.Cluster.Resource, scope.Host, Ignored(scope));
+
+    /// <summary>The application has passed the earlier rounds, so their errors explain nothing.</summary>
+    private static IgnoredErrors Ignored(SurvivalScope scope) => new(Expected(), scope.FaultBegan);
 
     /// <summary>
     /// What our client and outbox say about brokers that are dead, hold a group or have lost their disk; a handler that has rightly passed

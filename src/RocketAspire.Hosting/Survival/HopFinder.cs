@@ -2,6 +2,17 @@ using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Hosting.Survival;
 
+/// <summary>What one topic, or one tag of it, has of an order.</summary>
+/// <param name="Ids">The number of different message ids. The same id twice is a repetition that an inbox removes.</param>
+/// <param name="Usual">That number for the orders that went well; 0 when not each of them passes the topic.</param>
+/// <param name="IsReadable">Whether the id of any order appears in the topic.</param>
+internal sealed record TopicSighting(string Topic, int Ids, int Usual, bool IsReadable)
+{
+    public bool HasTooFew => Ids < Usual;
+
+    public bool HasTooMany => Ids > Math.Max(1, Usual);
+}
+
 /// <summary>A consumer group, as a report names it.</summary>
 internal sealed record HopGroup(string Name, IReadOnlyCollection<string> Topics, List<string> Services)
 {

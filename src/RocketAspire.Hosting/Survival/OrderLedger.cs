@@ -76,11 +76,23 @@ internal sealed class OrderLedger(SurvivalScope scope, OrderCallbacks callbacks)
 
     private TrackedOrder Add(OrderMoment moment)
     {
-        var id = callbacks.NewId() ?? throw new InvalidOperationException("newId returned null");
+        var id = NewId();
         var order = new TrackedOrder(id, moment);
-        if (!_ids.Add(id)) throw new InvalidOperationException($"newId returned {order} twice; each order needs an id of its own");
+        if (!_ids.Add(id)) throw new InvalidOperationException($"newId returned '{order}' twice; each order needs an id of its own");
         Orders.Add(order);
         return order;
+    }
+
+    private object NewId()
+    {
+        try
+        {
+            return callbacks.NewId() ?? throw new InvalidOperationException("it returned null");
+        }
+        catch (Exception e)
+        {
+            throw new InvalidOperationException($"newId failed: {e.Message}", e);
+        }
     }
 
     private async Task PlaceAsync(TrackedOrder order, CancellationToken token)

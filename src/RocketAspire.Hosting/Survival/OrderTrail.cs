@@ -3,54 +3,81 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>What one topic has of an order.</summary>
-/// <param name="Ids">The number of different message ids. The same id twice is a repetition that an inbox removes.</param>
-/// <param name="Usual">That number for the orders that went well; 0 when not each of them passes the topic.</param>
-/// <param name="IsReadable">Whether the id of any order appears in the topic.</param>
-internal sealed record TopicSighting(string Topic, int Ids, int Usual, bool IsReadable)
-{
-    public bool HasTooFew => Ids < Usual;
-
-    public bool HasTooMany => Ids > Math.Max(1, Usual);
-}
-
-/// <summary>The messages of one order, beside those of orders that went well.</summary>
-/// <param name="Topics">In the order in which an order passes them.</param>
-/// <param name="GaveUp">The groups that have the order as a dead letter.</param>
-/// <param name="Behind">The groups that haven't finished all their messages.</param>
-internal sealed record OrderTrail(List<TopicSighting> Topics, List<string> GaveUp, List<string> Behind)
+/// <summary>Reads the messages of one order, beside those of orders that went well.</summary>
+internal sealed class OrderTrail(SurvivalStage stage, TrackedOrder order)
 {
     private const int MostExamples = 5;
 
-    public static async Task<OrderTrail> ReadAsync(SurvivalStage stage, TrackedOrder order, CancellationToken token)
+    /// <summary>The last ones, because a redelivery may have given the earlier ones second follow-ups.</summary>
+    private readonly List<TrackedOrder> _examples =
+    [
+        .. stage.Ledger.Orders.Where(static one => one is { Moment: OrderMoment.Healthy or OrderMoment.Early, Effects: 1 })
+            .TakeLast(MostExamples),
+    ];
+
+    public async Task<Hop> FindHopAsync(RoundFacts facts, CancellationToken token)
     {
-        var examples = stage.Ledger.Orders.Where(static one => one is { Moment: OrderMoment.Healthy, Effects: 1 })
-            .TakeLast(MostExamples).ToList();
-        List<(TopicSighting Sighting, long StoredMs)> topics = [];
-        foreach (var topic in stage.Traffic.Topics)
-        {
-            var found = await FindAsync(stage, topic, [order, .. examples], token).ConfigureAwait(false);
-            var usual = examples.Count == 0 ? 0 : examples.Min(one => IdsOf(one, found));
-            var storedMs = found.Count == 0 ? stage.Traffic.StartOf(topic).ToUnixTimeMilliseconds() : found.Min(static one => one.StoredMs);
-            topics.Add((new(topic, IdsOf(order, found), usual, IsReadable: found.Count > 0), storedMs));
-        }
+        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
+        List<TrailStep> steps = [];
+        foreach (var topic in stage.Traffic.Topics) steps.AddRange(StepsOf(topic, await FindAsync(topic, token).ConfigureAwait(false)));
 
         List<string> gaveUp = [], behind = [];
         foreach (var group in stage.Traffic.Groups)
         {
-            var letters = await FindAsync(stage, TopicNames.Dlq(group.Name), [order], token).ConfigureAwait(false);
-            if (letters.Count > 0) gaveUp.Add(group.Name);
+            var letters = await FindAsync(TopicNames.Dlq(group.Name), token).ConfigureAwait(false);
+            if (letters.Exists(letter => letter.Order == order)) gaveUp.Add(group.Name);
             if (await stage.Brokers.WhyUnfinishedAsync(group, token).ConfigureAwait(false) is not null) behind.Add(group.Name);
         }
 
-        return new([.. topics.OrderBy(static one => one.StoredMs).Select(static one => one.Sighting)], gaveUp, behind);
+        var sightings = steps.OrderBy(FirstStoredMs).Select(SightingOf).ToList();
+        var groups = stage.Traffic.Groups.ConvertAll(group => stage.Roles.NameOf(group) with { Topics = StepsReadBy(group, steps) });
+        var finder = new HopFinder(sightings, groups, name => SendersOf(steps.First(step => step.Name == name)))
+        {
+            GaveUp = gaveUp,
+            Behind = behind,
+            Acknowledged = facts.Acknowledged?.Name,
+            HasFailedCalls = facts.HasFailedCalls,
+        };
+        return order.IsDoubled ? finder.OfDoubled() : finder.OfLost();
     }
 
-    private static int IdsOf(TrackedOrder order, List<FoundMessage> found) =>
-        found.Where(one => one.Order == order).DistinctBy(static one => one.Id).Count();
+    private static int IdsOf(TrackedOrder one, TrailStep step) =>
+        step.Found.Where(found => found.Order == one).DistinctBy(static found => found.Message.Id).Count();
 
-    private static async Task<List<FoundMessage>> FindAsync(
-        SurvivalStage stage, string topic, List<TrackedOrder> orders, CancellationToken token)
+    private static List<string> StepsReadBy(ActiveGroup group, List<TrailStep> steps)
+    {
+        var read = steps.Where(step => group.Topics.Contains(step.Topic) && IsHandled(step));
+        return [.. read.Select(static step => step.Name)];
+
+        bool IsHandled(TrailStep step) => step.Found.Count == 0 || step.Found.Exists(found => group.Handles(step.Topic, found.Message));
+    }
+
+    /// <summary>A topic has a step for each tag if all orders pass it with the same several tags.</summary>
+    private List<TrailStep> StepsOf(string topic, List<FoundMessage> found)
+    {
+        var ofTags = found.GroupBy(static one => one.Message.Received.Tag);
+        var steps = ofTags.Select(same => new TrailStep($"{topic} (tag {same.Key})", topic, [.. same])).ToList();
+        return steps.Count > 1 && steps.TrueForAll(step => UsualIds(step) > 0) ? steps : [new(topic, topic, found)];
+    }
+
+    private int UsualIds(TrailStep step) => _examples.Count == 0 ? 0 : _examples.Min(example => IdsOf(example, step));
+
+    private TopicSighting SightingOf(TrailStep step) =>
+        new(step.Name, IdsOf(order, step), UsualIds(step), IsReadable: step.Found.Count > 0);
+
+    private long FirstStoredMs(TrailStep step)
+    {
+        var times = step.Found.Select(static found => found.Message.Record.StoreTimestamp);
+        return times.DefaultIfEmpty(stage.Traffic.StartOf(step.Topic).ToUnixTimeMilliseconds()).Min();
+    }
+
+    private List<string> SendersOf(TrailStep step)
+    {
+        var known = stage.Services.All.FindAll(service => step.Found.Exists(found => stage.Roles.OfMessage(found.Message) == service));
+        return (known.Count > 0 ? known : stage.Roles.SendersOf(step.Topic)).ConvertAll(static service => service.Name);
+    }
+
+    private async Task<List<FoundMessage>> FindAsync(string topic, CancellationToken token)
     {
         var messages = await stage.Traffic.ReadMessagesAsync(topic, since: null, OrdersIn, token).ConfigureAwait(false);
         return [.. messages.SelectMany(static found => found)];
@@ -58,10 +85,11 @@ internal sealed record OrderTrail(List<TopicSighting> Topics, List<string> GaveU
         FoundMessage[] OrdersIn(StoredMessage message)
         {
             var text = OrderMark.TextOf(message);
-            var named = orders.Where(one => one.Mark.IsIn(text));
-            return [.. named.Select(one => new FoundMessage(one, message.Id, message.Record.StoreTimestamp))];
+            return [.. _examples.Append(order).Where(one => one.Mark.IsIn(text)).Select(one => new FoundMessage(one, message))];
         }
     }
 
-    private sealed record FoundMessage(TrackedOrder Order, string Id, long StoredMs);
+    private sealed record FoundMessage(TrackedOrder Order, StoredMessage Message);
+
+    private sealed record TrailStep(string Name, string Topic, List<FoundMessage> Found);
 }

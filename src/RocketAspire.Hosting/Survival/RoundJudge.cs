@@ -117,7 +117,7 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
     {
         try
         {
-            return await FindHopAsync(order, token).ConfigureAwait(false);
+            return await new OrderTrail(stage, order).FindHopAsync(facts, token).ConfigureAwait(false);
         }
         catch (Exception e) when (!token.IsCancellationRequested)
         {
@@ -125,21 +125,5 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
             stage.Scope.Say($"order {order} can't be followed: {e.Message}");
             return new(HopKind.Unknown, [], "");
         }
-    }
-
-    private async Task<Hop> FindHopAsync(TrackedOrder order, CancellationToken token)
-    {
-        await stage.Roles.LearnAsync(stage.Traffic, token).ConfigureAwait(false);
-        var trail = await OrderTrail.ReadAsync(stage, order, token).ConfigureAwait(false);
-        var finder = new HopFinder(trail.Topics, stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf), SendersOf)
-        {
-            GaveUp = trail.GaveUp,
-            Behind = trail.Behind,
-            Acknowledged = facts.Acknowledged?.Name,
-            HasFailedCalls = facts.HasFailedCalls,
-        };
-        return order.IsDoubled ? finder.OfDoubled() : finder.OfLost();
-
-        List<string> SendersOf(string topic) => stage.Roles.SendersOf(topic).ConvertAll(static service => service.Name);
     }
 }

@@ -6,6 +6,11 @@ namespace RocketAspire.Hosting.Survival;
 /// <param name="topics">The messages of the round, including dead letters.</param>
 internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(string Topic, long Count)> topics, TimeSpan waited)
 {
+    private const string NoMessage = "The orders sent no message to this cluster.";
+
+    private const string NoMessageRemedy =
+        "Let place call a service that sends to it, look for that service's errors, and let countEffects count the work of a handler.";
+
     private readonly List<TrackedOrder> _lost = ledger.Orders.FindAll(static order => order.IsLost);
     private readonly List<TrackedOrder> _doubled = ledger.Orders.FindAll(static order => order.IsDoubled);
     private readonly List<(string Topic, long Count)> _letters = topics.FindAll(static one => TopicEnds.IsOfDeadLetters(one.Topic));
@@ -77,9 +82,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         }
         else if (IsHealthyRound && topics.Count == 0)
         {
-            yield return new(
-                FailoverCause.Callbacks, "The orders sent no message to this cluster.",
-                "Let place call a service that sends to it, and let countEffects count the work of a handler.");
+            yield return new(FailoverCause.Callbacks, NoMessage, NoMessageRemedy);
         }
     }
 
@@ -152,6 +155,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
             _ => "",
         };
         var what = $"Lost: the orders {Ids(orders)} were accepted{when}, and have no effect after {SurvivalScope.Seconds(waited)}.";
+        if (IsHealthyRound && topics.Count == 0) return new(FailoverCause.Callbacks, what, NoMessage, NoMessageRemedy);
         var trail = Trail(orders.First(), hop);
         var mayBeLetters = hop.Kind == HopKind.Unknown && _letters.Sum(static one => one.Count) >= Lost.Count;
         if (hop.Kind == HopKind.DeadLetter || mayBeLetters)

@@ -120,8 +120,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
         if (!IsChosen(FailoverRounds.Crash)) return;
         foreach (var plan in await CrashPlan.ForEachServiceAsync(stage, token).ConfigureAwait(false))
         {
-            while (!plan.IsDone)
-                await RunRoundAsync(FailoverRounds.Crash, new CrashRound(stage, plan).RunAsync, token).ConfigureAwait(false);
+            var crash = new CrashRound(stage, plan);
+            while (!plan.IsDone) await RunRoundAsync(FailoverRounds.Crash, crash.RunAsync, token, plan.Service.Name).ConfigureAwait(false);
         }
     }
 
@@ -134,10 +134,13 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     }
 
     /// <param name="runFault">Returns null when the round doesn't apply.</param>
-    private async Task RunRoundAsync(FailoverRounds round, Func<CancellationToken, Task<RoundFacts?>> runFault, CancellationToken token)
+    private async Task RunRoundAsync(
+        FailoverRounds round, Func<CancellationToken, Task<RoundFacts?>> runFault, CancellationToken token, string? service = null)
     {
         if (!IsChosen(round)) return;
-        _scope.Say($"the round {round} begins");
+        var title = service is null ? $"the round {round}" : $"the round {round} of {service}";
+        _scope.Say($"{title} begins");
+        if (round != FailoverRounds.Healthy) _scope.FaultBegan = DateTimeOffset.UtcNow;
         var began = Stopwatch.GetTimestamp();
         try
         {
@@ -154,7 +157,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
         }
 
         _passed |= round;
-        _scope.Say($"the round {round} passed in {SurvivalScope.Seconds(Stopwatch.GetElapsedTime(began))}");
+        _scope.Say($"{title} passed in {SurvivalScope.Seconds(Stopwatch.GetElapsedTime(began))}");
     }
 
     private async Task ThrowAfterRestoreAsync(FailoverRounds round, Exception failure, CancellationToken token)
@@ -177,8 +180,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 
     private string DescribePath()
     {
-        var topics = stage.Traffic.Topics.ConvertAll(topic => $"{topic} from {ServiceRoles.Describe(stage.Roles.SendersOf(topic))}");
+        var topics = stage.Traffic.Topics.ConvertAll(topic => $"topic {topic} from {ServiceRoles.Describe(stage.Roles.SendersOf(topic))}");
         var groups = stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf);
-        return $"The orders passed the topics {Names.List(topics)}; and {(groups.Count == 0 ? "no group" : Names.List(groups))}.";
+        return $"The orders passed {Names.List(topics)}; and {(groups.Count == 0 ? "no group" : Names.List(groups))}.";
     }
 }

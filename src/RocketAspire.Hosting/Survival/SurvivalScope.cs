@@ -31,6 +31,9 @@ internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvi
     /// <summary>How long an order may take to reach a topic. The time that the healthy round has needed is added to it.</summary>
     public TimeSpan TimeToTopic { get; set; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>When the last round with a fault has begun.</summary>
+    public DateTimeOffset FaultBegan { get; set; }
+
     public TimeSpan EffectTimeout => options.EffectTimeout ?? AtLeast(ShortestEffectTimeout);
 
     public static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0} s");

@@ -140,7 +140,8 @@ public sealed class ConsumptionTests
         var response = await broker.InvokeAsync(RequestCode.GetAllProducerInfo);
         var (group, producers) = Assert.Single(ProducerTableInfo.Decode(response.Body.Span).Groups);
         var producer = Assert.Single(producers);
-        Assert.Equal(("producers", "c1", "127.0.0.1", "DOTNET"), (group, producer.ClientId, producer.RemoteIp, producer.Language));
+        Assert.Equal(("producers", "c1", "DOTNET"), (group, producer.ClientId, producer.Language));
+        Assert.Matches(@"^/127\.0\.0\.1:\d+$", producer.RemoteIp);
         Assert.InRange(broker.NowMs - producer.LastUpdateTimestamp, 0, 20_000);
         response = await broker.InvokeAsync(RequestCode.GetSystemTopicListFromBroker);
         var topics = TopicList.Decode(response.Body.Span).Topics;

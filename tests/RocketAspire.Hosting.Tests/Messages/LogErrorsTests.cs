@@ -23,6 +23,20 @@ public sealed class LogErrorsTests
         Assert.Equal(["warn: broker-j missed request 199 (20 like this)", "This report leaves out 5 more."], lines[^2..]);
     }
 
+    [Fact]
+    public void It_leaves_out_older_entries_and_expected_ones()
+    {
+        string[] output =
+        [
+            "2027-01-09T10:00:00.1000000Z error: old", "2027-01-09T10:00:02.1000000Z warn: Client[1]",
+            "2027-01-09T10:00:02.1000000Z       no master", "2027-01-09T10:00:03.1000000Z error: new",
+        ];
+
+        var lines = LogErrors.Last(output, new(new("Client.* no master"), new(2027, 1, 9, 10, 0, 1, TimeSpan.Zero)));
+
+        Assert.Equal(["error: new"], lines);
+    }
+
     [Theory]
     [InlineData("[10:00:00 ERR] No stock")]
     [InlineData("""{"LogLevel":"Error","Message":"No stock"}""")]
