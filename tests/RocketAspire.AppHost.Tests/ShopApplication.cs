@@ -95,7 +95,8 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
     public async Task AssertRunsAsync(int id)
     {
         await RocketMQ.WaitUntilHealthyAsync(Ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("api", Ct).WaitAsync(RocketMQ.WaitTimeout, Ct);
+        foreach (var service in builder.Resources.OfType<ProjectResource>())
+            await app.ResourceNotifications.WaitForResourceHealthyAsync(service.Name, Ct).WaitAsync(StartLimit, Ct);
         await Eventually.TrueAsync("the API accepts an order", () => PlaceAsync(id, Ct), RocketMQ.WaitTimeout);
         await Eventually.TrueAsync("the order has an effect", async () => await CountAsync(id, Ct) > 0, RocketMQ.WaitTimeout);
     }

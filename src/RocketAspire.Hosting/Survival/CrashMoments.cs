@@ -31,8 +31,10 @@ internal sealed class CrashMoments
     {
         (_stage, _scope, _plan, _service) = (stage, stage.Scope, plan, plan.Service);
         while (plan.Group is { } unfed && !marks.ContainsKey(unfed)) plan.EndAcknowledgement();
-        if (plan.Group is { } group) _watch = new(stage, _service, group, marks[group]);
         if (plan.Topic is { } topic) _send = new(stage, _service, topic);
+        // A master with a frozen slave answers after 3 s, which leaves no time for an acknowledgement.
+        var hasTime = _send is null || stage.Answers.HasFault;
+        if (hasTime && plan.Group is { } group) _watch = new(stage, _service, group, marks[group]);
     }
 
     public bool IsEmpty => _send is null && _watch is null;
