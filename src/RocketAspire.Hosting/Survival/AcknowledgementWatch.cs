@@ -38,7 +38,8 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
     /// <returns>Null when no member answers, which says nothing about the time of its next news.</returns>
     private async Task<bool?> AskMembersAsync(List<BrokerReading> masters)
     {
-        var questions = from master in masters
+        var questions =
+            from master in masters
             from topic in @group.Topics
             select GroupPosition.TryAskStatusAsync(master, topic, @group.Name);
         var answers = await Task.WhenAll(questions).ConfigureAwait(false);
