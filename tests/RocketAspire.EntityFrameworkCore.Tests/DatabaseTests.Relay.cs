@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Protocol.Remoting;
@@ -63,6 +64,32 @@ public abstract partial class DatabaseTests
         var ids = await site.IdsAsync();
         Assert.Equal([1, 2, 3, 4, 5], ids.Distinct());
         Assert.Equal((int[])(noticesPause ? [1, 5] : [1, 2, 3, 5]), ids[^(noticesPause ? 2 : 4)..]);
+    }
+
+    [Fact]
+    public async Task A_relay_takes_the_lease_of_an_ended_process_of_its_machine_at_once_but_only_at_its_first_look()
+    {
+        await using var site = await StartAsync();
+        await using var db = site.Open();
+        var ended = RelayOwner.Of(processId: int.MaxValue);
+        db.Add(new OutboxLeaseRow { Connection = "rocketmq", Owner = ended });
+        await db.SaveChangesAsync(Ct);
+        var shop = await site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromDays(1));
+        await shop.PublishAsync("ann", 1);
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+
+        var lease = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "rocketmq");
+        await shop.StopAsync(Ct);
+        var relay = new RelayLease(OutboxRegistration.TargetsOf(shop.Services, typeof(ShopDb))[0]);
+        string[] others = [RelayOwner.Of(Environment.ProcessId), ended];
+        foreach (var other in others)
+        {
+            await lease.ExecuteUpdateAsync(set => set.SetProperty(static row => row.Owner, other), Ct);
+            Assert.False(await relay.KeepAsync(Ct));
+        }
+
+        Assert.False(RelayOwner.HasEnded("another machine's"));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// </summary>
 internal sealed class RelayLease(OutboxTarget target)
 {
-    private readonly string _owner = Guid.NewGuid().ToString("N");
+    private readonly string _owner = RelayOwner.Of(Environment.ProcessId);
     private (long Version, long At)? _seen;
     private long _renewedAt;
     private volatile bool _isTaken;
@@ -28,7 +28,8 @@ internal sealed class RelayLease(OutboxTarget target)
     {
         if (_isTaken && Age < RenewalInterval / 2) return true;
         var began = target.Time.GetTimestamp();
-        var isTaken = !target.UsesTables || await target.Contexts.RunAsync(db => TakeAsync(db, token)).ConfigureAwait(false);
+        var expired = _seen is { } seen && target.Time.GetElapsedTime(seen.At) >= LeaseTime ? seen.Version : -1;
+        var isTaken = !target.UsesTables || await target.Contexts.RunAsync(db => TakeAsync(db, expired, token)).ConfigureAwait(false);
         Volatile.Write(ref _renewedAt, began);
         _isTaken = isTaken;
         return isTaken;
@@ -43,10 +44,10 @@ internal sealed class RelayLease(OutboxTarget target)
             .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, (string?)null), token)).ConfigureAwait(false);
     }
 
-    private async Task<bool> TakeAsync(DbContext db, CancellationToken token)
+    /// <param name="expired">The version in which the lease of another relay may be taken.</param>
+    private async Task<bool> TakeAsync(DbContext db, long expired, CancellationToken token)
     {
         var (name, owner) = (target.Connection, _owner);
-        var expired = _seen is { } seen && target.Time.GetElapsedTime(seen.At) >= LeaseTime ? seen.Version : -1;
         var lease = db.Rows<OutboxLeaseRow>().Where(row => row.Connection == name);
         var changed = await lease.Where(row => row.Owner == null || row.Owner == owner || row.Version == expired).ExecuteUpdateAsync(
             set => set.SetProperty(static row => row.Owner, owner).SetProperty(static row => row.Version, static row => row.Version + 1),
@@ -57,8 +58,10 @@ internal sealed class RelayLease(OutboxTarget target)
         if (held is null) return await InsertAsync(db, lease, token).ConfigureAwait(false);
         // With NOCOUNT, SQL Server doesn't report the changed row.
         if (held.Owner == owner) return true;
+        // Only the first holder counts, because machines may share a name. They would take the lease from each other without end.
+        var isLeftByCrash = _seen is null && RelayOwner.HasEnded(held.Owner);
         if (held.Version != _seen?.Version) _seen = (held.Version, target.Time.GetTimestamp());
-        return false;
+        return isLeftByCrash && await TakeAsync(db, held.Version, token).ConfigureAwait(false);
     }
 
     private async Task<bool> InsertAsync(DbContext db, IQueryable<OutboxLeaseRow> lease, CancellationToken token)
