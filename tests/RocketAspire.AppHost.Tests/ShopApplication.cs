@@ -36,8 +36,10 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", .. switches]);
         var rocketmq = shape(builder.AddRocketMQ("rocketmq").WithProxy(false).WithConsole(false).WithoutAutoCreation());
         var (orders, parcels) = (rocketmq.AddTopic("orders", "Orders"), rocketmq.AddTopic("parcels", "Parcels"));
-        var packers = rocketmq.AddConsumerGroup("packers").WithSubscription(orders);
-        var notifiers = rocketmq.AddConsumerGroup("notifiers").WithSubscription(parcels);
+        var (packers, notifiers) = (rocketmq.AddConsumerGroup("packers"), rocketmq.AddConsumerGroup("notifiers"));
+        var hasOneTopic = design == Design.CoarseKeyInOneTopic;
+        packers.WithSubscription(orders, hasOneTopic ? "placed" : "*");
+        notifiers.WithSubscription(hasOneTopic ? orders : parcels, hasOneTopic ? "packed" : "*");
         if (design == Design.Ordered) packers.WithOrderedDelivery();
         if (design == Design.Pop) packers.WithPop();
         if (design == Design.GivesUp) packers.WithMaxRetries(0);
@@ -122,7 +124,7 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
     {
         Design.CallsApi or Design.HidesFailedCall => ("api", [("worker", "packers"), ("notifier", "notifiers")]),
         Design.Outbox or Design.WorkerRestartsSlowly or Design.ApiRestartsSlowly or Design.SavesByTimer or Design.CoarseKey
-            or Design.RelaysWithLease or Design.RelaysWithNewId => ("api notifiers", [("worker", "packers")]),
+            or Design.CoarseKeyInOneTopic or Design.RelaysWithLease or Design.RelaysWithNewId => ("api notifiers", [("worker", "packers")]),
         _ => ("api packers notifiers", []),
     };
 

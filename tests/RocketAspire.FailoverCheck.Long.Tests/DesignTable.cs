@@ -74,6 +74,19 @@ public sealed class DesignTable
         Assert.True(await shop.CountAsync(failure.DoubledIds[0], TestContext.Current.CancellationToken) > 1);
     }
 
+    [Fact]
+    public async Task Steps_that_share_a_topic_are_told_by_their_tags()
+    {
+        const string Hop = "vanished in group packers of worker, which acknowledged its message in topic Orders (tag placed), "
+            + "but sent no follow-up to topic Orders (tag packed)";
+        await using var shop = await Shops.StartAsync(Design.CoarseKeyInOneTopic, Shops.SyncPair);
+        await shop.AssertRunsAsync(id: 1);
+        // The group's own offset passes the follow-up only when its pull ends, after 20 s.
+        await shop.RocketMQ.WaitUntilConsumedAsync("Orders", "packers", TimeSpan.FromSeconds(10), TestContext.Current.CancellationToken);
+
+        await FailureAsync(shop, FailoverRounds.Outage, Hop, "give each order a key of its own");
+    }
+
     private static async Task<RocketMQFailoverException> FailureAsync(ShopApplication shop, FailoverRounds round, string hop, string remedy)
     {
         // A service that has just started is slow, so its first order gets the usual time.

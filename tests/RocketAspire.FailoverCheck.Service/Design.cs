@@ -33,6 +33,9 @@ public enum Design
     /// <summary>As <see cref="Outbox"/>, but its handler takes each order of a customer for the first one.</summary>
     CoarseKey,
 
+    /// <summary>As <see cref="CoarseKey"/>, but orders and follow-ups share a topic, and each group takes one tag.</summary>
+    CoarseKeyInOneTopic,
+
     /// <summary>Its handler commits and then sends, and skips the retry of a failed send as a duplicate.</summary>
     SkipsRetry,
 

@@ -5,7 +5,10 @@ using RocketAspire.Client;
 
 namespace RocketAspire.FailoverCheck.Service;
 
-internal sealed record Chosen(Design Design);
+internal sealed record Chosen(Design Design)
+{
+    public bool HasOutbox => Design is Design.Outbox or Design.CoarseKey or Design.CoarseKeyInOneTopic;
+}
 
 /// <summary>The API's ways to send an order. An order is accepted when <see cref="PlaceAsync"/> doesn't throw.</summary>
 internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : BackgroundService
@@ -14,10 +17,10 @@ internal sealed class Desk(Chosen chosen, IRocketMQProducer producer) : Backgrou
 
     public async Task PlaceAsync(Order order, ShopDb db)
     {
-        var message = RocketMQMessage.Of("Orders", order);
+        var message = RocketMQMessage.Of("Orders", order) with { Tag = "placed" };
         switch (chosen.Design)
         {
-            case Design.Outbox or Design.CoarseKey:
+            case var _ when chosen.HasOutbox:
                 db.Publish(message);
                 await db.SaveChangesAsync();
                 break;

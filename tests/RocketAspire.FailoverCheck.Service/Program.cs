@@ -6,16 +6,17 @@ using RocketAspire.ServiceDefaults;
 
 var builder = WebApplication.CreateBuilder(args);
 var design = builder.Configuration.GetValue<Design>("Design");
+var chosen = new Chosen(design);
 var roles = builder.Configuration["Roles"]!.Split(' ');
 var isApi = roles.Contains("api");
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 if (design == Design.RetriesThenAnswers503) builder.AddServiceDefaults();
-builder.Services.AddSingleton(new Chosen(design)).AddSingleton<Desk>().AddSingleton<Workbench>();
+builder.Services.AddSingleton(chosen).AddSingleton<Desk>().AddSingleton<Workbench>();
 builder.Services.AddHttpClient("api", client => client.BaseAddress = new(builder.Configuration["services:api:http:0"]!));
 builder.Services.AddDbContext<ShopDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("database")));
 builder.AddRocketMQProducer(
     "rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = design != Design.Careless });
-if (design is Design.Outbox or Design.CoarseKey) builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+if (chosen.HasOutbox) builder.AddRocketMQOutbox<ShopDb>("rocketmq");
 if (roles.Contains("packers")) builder.AddRocketMQConsumer<Packer, Order>("packers");
 if (roles.Contains("notifiers")) builder.AddRocketMQConsumer<Notifier, Order>("notifiers");
 if (isApi) builder.Services.AddHostedService(services => services.GetRequiredService<Desk>());

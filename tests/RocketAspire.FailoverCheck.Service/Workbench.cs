@@ -14,19 +14,18 @@ internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServ
     /// <summary>The orders that the timer has yet to pack.</summary>
     public ConcurrentQueue<Order> Queued { get; } = [];
 
-    private bool HasOutbox => chosen.Design is Design.Outbox or Design.CoarseKey;
-
     public async Task PackAsync(Order order, string messageId, CancellationToken token)
     {
         await using var scope = scopes.CreateAsyncScope();
         var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
         if (!await AddParcelAsync(db, order.Id, messageId, token)) return;
-        var followUp = RocketMQMessage.Of("Parcels", order);
-        if (HasOutbox) db.Publish(followUp);
+        var topic = chosen.Design == Design.CoarseKeyInOneTopic ? "Orders" : "Parcels";
+        var followUp = RocketMQMessage.Of(topic, order) with { Tag = "packed" };
+        if (chosen.HasOutbox) db.Publish(followUp);
         await db.SaveChangesAsync(token);
 
         if (chosen.Design == Design.SwallowsFailedFollowUp) await producer.TrySendAsync(followUp, attempts: 1);
-        else if (!HasOutbox) await producer.SendAsync(followUp, token);
+        else if (!chosen.HasOutbox) await producer.SendAsync(followUp, token);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -44,7 +43,7 @@ internal sealed class Workbench(Chosen chosen, IRocketMQProducer producer, IServ
         switch (chosen.Design)
         {
             // The check counts up from a multiple of 10,000, so the orders of the outage have the customers of the first ones.
-            case Design.CoarseKey:
+            case Design.CoarseKey or Design.CoarseKeyInOneTopic:
                 return await db.TryAddParcelAsync(id, $"customer {id % 10_000 % Customers}", token);
             case Design.SkipsRetry:
                 return await db.TryAddParcelAsync(id, messageId, token);

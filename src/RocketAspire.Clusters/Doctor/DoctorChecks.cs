@@ -30,7 +30,7 @@ internal static class DoctorChecks
     public static IReadOnlyList<DoctorFinding> Examine(ClusterFacts facts) => [.. All.SelectMany(check => check(facts))];
 
     /// <summary><c>1 broker</c>, <c>2 brokers</c>.</summary>
-    public static string Count(int number, string one, string? many = null) =>
+    public static string Count(long number, string one, string? many = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{number} {(number == 1 ? one : many ?? one + "s")}");
 
     /// <summary>The first three names in brackets, after a space.</summary>

@@ -75,15 +75,22 @@ internal sealed class ClusterWaits : IAsyncDisposable
 
     private async Task<string?> WhyUnlistedAsync(string topic, IEnumerable<RocketMQReceivedMessage> messages, CancellationToken token)
     {
-        foreach (var nameServer in _readiness.NameServers)
+        try
         {
-            var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, topic, token).ConfigureAwait(false);
-            var listed = route?.BrokerDatas.Where(static one => one.MasterAddress is not null).Select(static one => one.BrokerName);
-            var missing = messages.Select(static message => message.Queue.BrokerName).Except(listed ?? []).FirstOrDefault();
-            if (missing is not null) return $"the name server {nameServer} lists no master of {missing}";
-        }
+            foreach (var nameServer in _readiness.NameServers)
+            {
+                var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, topic, token).ConfigureAwait(false);
+                var listed = route?.BrokerDatas.Where(static one => one.MasterAddress is not null).Select(static one => one.BrokerName);
+                var missing = messages.Select(static message => message.Queue.BrokerName).Except(listed ?? []).FirstOrDefault();
+                if (missing is not null) return $"the name server {nameServer} lists no master of {missing}";
+            }
 
-        return null;
+            return null;
+        }
+        catch (Exception e) when (ClusterReading.IsFault(e))
+        {
+            return e.Message;
+        }
     }
 
     private async Task<string?> WhyUnwritableAsync(string group, CancellationToken token)

@@ -52,39 +52,13 @@ internal sealed class CrashMoments
     /// <returns>A timestamp before the acknowledgement that the crash follows; null when it follows none.</returns>
     public async Task<long?> UntilAsync(IReadOnlyCollection<ActiveGroup> groups, CancellationToken token)
     {
-        var (forOwnSend, forAnything) = (_scope.Begin(TimeForOwnSend), _scope.Begin(_scope.TimeToTopic));
-        WaitLimit? forAcknowledgement = null;
-        while (!(forAcknowledgement ?? forAnything).HasPassed())
-        {
-            if (_send is { IsStored: false })
-            {
-                if (AreOthersHeld && forOwnSend.HasPassed()) await ReleaseOthersAsync().ConfigureAwait(false);
-                await _send.ReadAsync(token).ConfigureAwait(false);
-                // An acknowledgement before the send is too old by now.
-                if (_send.IsStored && _watch is not null) await _watch.ReadAsync(token).ConfigureAwait(false);
-            }
-            else if (_watch is null)
-            {
-                return null;
-            }
-            else
-            {
-                var acknowledged = await _watch.ReadAsync(token).ConfigureAwait(false);
-                if (acknowledged is { } since && Stopwatch.GetElapsedTime(since) <= _plan.Tolerance) return since;
-                _sawAcknowledgement |= acknowledged is not null;
-                if (_sawAcknowledgement || _send is not null) forAcknowledgement ??= _scope.Begin(TimeForAcknowledgement);
-            }
-
-            await Task.Delay(Pause, token).ConfigureAwait(false);
-        }
-
-        return null;
-
-        Task ReleaseOthersAsync()
-        {
-            AreOthersHeld = false;
-            return _stage.Hold.ReleaseOnMastersAsync(groups, token);
-        }
+        var limit = _scope.Begin(_scope.TimeToTopic);
+        if (_send is null) return await UntilAcknowledgedAsync(limit, token).ConfigureAwait(false);
+        await UntilStoredAsync(_send, groups, limit, token).ConfigureAwait(false);
+        if (!_send.IsStored || _watch is null) return null;
+        // An acknowledgement before the send is too old by now.
+        await _watch.ReadAsync(token).ConfigureAwait(false);
+        return await UntilAcknowledgedAsync(_scope.Begin(TimeForAcknowledgement), token).ConfigureAwait(false);
     }
 
     /// <summary>Call it when the service is dead.</summary>
@@ -102,6 +76,44 @@ internal sealed class CrashMoments
     {
         string?[] moments = [_send is null ? null : ConcludeSend(_send), Group is null ? null : ConcludeAcknowledgement(Group, age)];
         return string.Join(", and", moments.OfType<string>().Select(static moment => " " + moment));
+    }
+
+    private async Task UntilStoredAsync(
+        UnansweredSend send, IReadOnlyCollection<ActiveGroup> groups, WaitLimit limit, CancellationToken token)
+    {
+        var forOwnSend = _scope.Begin(TimeForOwnSend);
+        while (!limit.HasPassed())
+        {
+            if (AreOthersHeld && forOwnSend.HasPassed())
+            {
+                AreOthersHeld = false;
+                await _stage.Hold.ReleaseOnMastersAsync(groups, token).ConfigureAwait(false);
+            }
+
+            await send.ReadAsync(token).ConfigureAwait(false);
+            if (send.IsStored) return;
+            await Task.Delay(Pause, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>After an acknowledgement that is seen too late, a better one gets only a short time.</summary>
+    private async Task<long?> UntilAcknowledgedAsync(WaitLimit limit, CancellationToken token)
+    {
+        while (_watch is not null && !limit.HasPassed())
+        {
+            if (await _watch.ReadAsync(token).ConfigureAwait(false) is { } since)
+            {
+                if (Stopwatch.GetElapsedTime(since) <= _plan.Tolerance) return since;
+                // A client soon repeats a send that has no answer.
+                var mayWaitAgain = !_sawAcknowledgement && _send is null;
+                if (mayWaitAgain) limit = _scope.Begin(TimeForAcknowledgement);
+                _sawAcknowledgement = true;
+            }
+
+            await Task.Delay(Pause, token).ConfigureAwait(false);
+        }
+
+        return null;
     }
 
     /// <returns>The moment in words; null when the crash has missed it.</returns>

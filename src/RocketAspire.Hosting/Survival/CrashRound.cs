@@ -47,7 +47,8 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
 
         await stage.RestoreAsync().ConfigureAwait(false);
         await flow.EndAsync().ConfigureAwait(false);
-        return new(FailoverRounds.Crash, $"{_service.Name} died alone{moments.Conclude(age)}.{downtime.Story}")
+        var died = victims.Count > 1 ? $"The {victims.Count} replicas of {_service.Name} died together" : $"{_service.Name} died alone";
+        return new(FailoverRounds.Crash, $"{died}{moments.Conclude(age)}.{downtime.Story}")
         {
             Crashed = [_service],
             EarlierErrors = errors,

@@ -89,7 +89,9 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
     /// <summary>A copy that a later handler has removed isn't the cause, so only the last run of topics with copies counts.</summary>
     public Hop OfDoubled()
     {
-        var first = Passed.AsEnumerable().Reverse().SkipWhile(IsSideBranch).TakeWhile(static topic => topic.HasTooMany).LastOrDefault();
+        var backwards = Passed.AsEnumerable().Reverse().SkipWhile(IsSideBranch);
+        var lastRun = backwards.TakeWhile(static topic => topic.HasTooMany);
+        var first = lastRun.LastOrDefault();
         var caveat = Unreadable(before: first);
         if (first is null)
         {
@@ -100,11 +102,11 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
         }
 
         var readers = groups.FindAll(group => group.Topics.Contains(first.Topic));
-        var copies = $"topic {first.Topic} has it under {first.Ids} message ids" + (readers.Count == 0 ? "" : $", for {Either(readers)}");
+        var copies = $"topic {first.Topic} has it under {first.Ids} message ids";
+        if (readers.Count > 0) copies += $", for {Either(readers)}";
         var suspects = GroupsBefore(first);
-        return suspects.Count == 0
-            ? new(HopKind.Send, [], $"doubled in the send of {SenderOf(first)}: {copies}.{caveat}")
-            : new(HopKind.FollowUp, suspects, $"doubled in {Either(suspects)}, behind topic {InputOf(suspects)}: {copies}.{caveat}");
+        if (suspects.Count == 0) return new(HopKind.Send, [], $"doubled in the send of {SenderOf(first)}: {copies}.{caveat}");
+        return new(HopKind.FollowUp, suspects, $"doubled in {Either(suspects)}, behind topic {InputOf(suspects)}: {copies}.{caveat}");
 
         // No group reads such a topic, so it says nothing about the effect unless it has copies.
         bool IsSideBranch(TopicSighting topic) => !topic.HasTooMany && !groups.Exists(group => group.Topics.Contains(topic.Topic));

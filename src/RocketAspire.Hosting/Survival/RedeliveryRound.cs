@@ -30,20 +30,18 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
         }
 
         var handled = await stage.Traffic.ReadEndsAsync(stage.Traffic.Topics, token).ConfigureAwait(false);
-        // The brokers' offsets prove the redelivery: they are past a message, then back, and then at the end.
-        await UntilEachAsync("to commit its offsets", groups, WhyNotAheadAsync, token).ConfigureAwait(false);
+        // The brokers' offsets prove the redelivery: they are at the end, then back, and then at the end again.
+        await WakeQueuesAsync(WhyUnfinishedAsync, token).ConfigureAwait(false);
+        await UntilEachAsync("to commit its offsets", groups, WhyNotAtEndAsync, token).ConfigureAwait(false);
         await stage.Hold.HoldAsync(groups, token).ConfigureAwait(false);
         await UntilEachAsync("to take its reset", groups, ResetAsync, token).ConfigureAwait(false);
         await UntilEachAsync("to go back", groups, WhyNotBackAsync, token).ConfigureAwait(false);
         await stage.Hold.ReleaseAsync(token).ConfigureAwait(false);
-        await WakeQueuesAsync(() => AskEachAsync(groups, WhyNotAtEndAsync, token), token).ConfigureAwait(false);
-        return new(FailoverRounds.Redelivery, Story) { WhyUnfinished = ask => AskEachAsync(groups, WhyNotAtEndAsync, ask) };
+        await WakeQueuesAsync(WhyUnfinishedAsync, token).ConfigureAwait(false);
+        return new(FailoverRounds.Redelivery, Story) { WhyUnfinished = WhyUnfinishedAsync };
 
-        async Task<string?> WhyNotAheadAsync(List<BrokerReading> masters, string group, string topic)
-        {
-            var (all, left) = await CountAsync(masters, group, topic, handled).ConfigureAwait(false);
-            return left < all ? null : $"group {group} has committed no message of topic {topic}";
-        }
+        Task<string?> WhyUnfinishedAsync(CancellationToken ask) =>
+            stage.Brokers.AskAsync(reading => FirstReasonAsync(reading, groups, WhyNotAtEndAsync), ask);
 
         async Task<string?> WhyNotAtEndAsync(List<BrokerReading> masters, string group, string topic)
         {
@@ -75,21 +73,18 @@ internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
     }
 
     /// <summary>
-    /// RocketMQ 5 tells a consumer of its reset only when a waiting pull ends, and the next pull carries its progress. New orders end both
-    /// at once, where the timers would need 20 s.
+    /// A consumer's next pull carries its progress, and RocketMQ 5 tells it of a reset only when a waiting pull ends. New orders end those
+    /// pulls at once, where the timers would need 20 s.
     /// </summary>
-    private async Task WakeQueuesAsync(Func<Task<string?>> whyUnfinished, CancellationToken token)
+    private async Task WakeQueuesAsync(Func<CancellationToken, Task<string?>> whyUnfinished, CancellationToken token)
     {
         for (var batches = 0; batches < MostBatches; batches++)
         {
-            if (await whyUnfinished().ConfigureAwait(false) is null) return;
+            if (await whyUnfinished(token).ConfigureAwait(false) is null) return;
             await stage.Ledger.PlaceBatchAsync(OrderMoment.Healthy, token).ConfigureAwait(false);
             await Task.Delay(BatchInterval, token).ConfigureAwait(false);
         }
     }
-
-    private Task<string?> AskEachAsync(List<ActiveGroup> groups, TopicCheck check, CancellationToken token) =>
-        stage.Brokers.AskAsync(reading => FirstReasonAsync(reading, groups, check), token);
 
     private Task UntilEachAsync(string what, List<ActiveGroup> groups, TopicCheck check, CancellationToken token) =>
         stage.Brokers.UntilAsync("each group " + what, reading => FirstReasonAsync(reading, groups, check), token);

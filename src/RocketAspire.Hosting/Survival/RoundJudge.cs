@@ -10,6 +10,8 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
 
     private readonly OrderLedger _ledger = stage.Ledger;
 
+    private bool IsDecided => !_ledger.HasOpenOrders || _ledger.HasTooManyEffects;
+
     /// <exception cref="RocketMQFailoverException">The application has failed the round.</exception>
     public async Task RunAsync(CancellationToken token)
     {
@@ -47,21 +49,18 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
         var absent = stage.Traffic.Groups.Select(static group => group.Name).ToHashSet();
         var finished = new HashSet<ActiveGroup>();
-        // Without a fault, no handler leaves a second message.
-        var looks = facts.Round == FailoverRounds.Healthy ? 1 : 0;
+        var looks = 0;
         while (!wait.HasPassed())
         {
             await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
             await _ledger.CountAsync(_ledger.Orders.Where(static order => order.IsOpen), token).ConfigureAwait(false);
-            var isQuiet = IsDecided()
-                && (_ledger.HasTooManyEffects || await WhyNotRepeatedAsync(token).ConfigureAwait(false) is null)
-                && await WhyUnfinishedAsync(finished, token).ConfigureAwait(false) is null;
+            var isQuiet = await IsQuietAsync(finished, token).ConfigureAwait(false);
             if (isQuiet)
             {
                 if (looks++ > 0)
                 {
                     await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
-                    if (IsDecided()) return null;
+                    if (IsDecided) return null;
                 }
 
                 finished.Clear();
@@ -77,8 +76,14 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         var unfinished = await WhyUnfinishedAsync(finished, token).ConfigureAwait(false);
         await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
         return unfinished;
+    }
 
-        bool IsDecided() => !_ledger.HasOpenOrders || _ledger.HasTooManyEffects;
+    private async Task<bool> IsQuietAsync(HashSet<ActiveGroup> finished, CancellationToken token)
+    {
+        if (!IsDecided) return false;
+        var awaitsRepetition = !_ledger.HasTooManyEffects && await WhyNotRepeatedAsync(token).ConfigureAwait(false) is not null;
+        if (awaitsRepetition) return false;
+        return await WhyUnfinishedAsync(finished, token).ConfigureAwait(false) is null;
     }
 
     /// <param name="finished">Those that were empty once. Under a steady load, all are seldom empty at the same moment.</param>

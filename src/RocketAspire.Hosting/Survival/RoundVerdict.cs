@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Hosting.Survival;
@@ -31,7 +32,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
     /// <summary>Describes the dead letters of the round; null without any.</summary>
     public string? DeadLetters => _letters.Count == 0
         ? null
-        : string.Join(", ", _letters.Select(static one => $"{one.Count} dead letters of group {Names.GroupOf(one.Topic)}"));
+        : string.Join(", ", _letters.Select(DescribeLetters));
 
     private bool HasInvented => ledger.Orders.Exists(static order => order.IsInvented);
 
@@ -66,6 +67,9 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
     }
 
     private static string Ids(IEnumerable<TrackedOrder> orders) => Names.List([.. orders]);
+
+    private static string DescribeLetters((string Topic, long Count) letters) =>
+        $"{DoctorChecks.Count(letters.Count, "dead letter")} of group {Names.GroupOf(letters.Topic)}";
 
     private static string Trail(TrackedOrder order, Hop hop) => hop.Kind == HopKind.Unknown
         ? $"The call can't recognize the messages of order {order}, so compare the counts below."

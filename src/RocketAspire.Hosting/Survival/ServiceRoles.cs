@@ -16,7 +16,8 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     /// <summary>Clients tell a broker their id every 30 s.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(35);
 
-    private readonly Dictionary<int, IResource> _processes = [];
+    /// <summary>Also those that have ended. Null: the system has given the id to two services, one after the other.</summary>
+    private readonly Dictionary<int, IResource?> _processes = [];
     private readonly Dictionary<string, string> _clientsByAddress = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, IResource Service)> _consumers = [];
     private readonly HashSet<(string Topic, IResource Service)> _senders = [];
@@ -26,7 +27,12 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
 
     public async Task LearnAsync(OrderTraffic traffic, CancellationToken token)
     {
-        foreach (var (id, service) in services.Processes()) _processes[id] = service;
+        foreach (var (id, service) in services.Processes())
+        {
+            var isReused = _processes.GetValueOrDefault(id, service) != service;
+            _processes[id] = isReused ? null : service;
+        }
+
         await traffic.DiscoverAsync(token).ConfigureAwait(false);
         foreach (var group in traffic.Groups)
             _consumers.UnionWith(group.ClientIds.Select(OfClient).OfType<IResource>().Select(service => (group.Name, service)));

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
@@ -84,7 +85,7 @@ internal sealed class TestedBrokers : IAsyncDisposable
         {
             var left = await Messages.BacklogAsync(topic, group.Name, token).ConfigureAwait(false);
             if (left.Gap is not null) return $"group {group.Name} in topic {topic}: {left.Gap}";
-            if (left.Count > 0) return $"group {group.Name} hasn't finished {left.Count} messages of topic {topic}";
+            if (left.Count > 0) return $"group {group.Name} hasn't finished {DoctorChecks.Count(left.Count, "message")} of topic {topic}";
         }
 
         return null;
