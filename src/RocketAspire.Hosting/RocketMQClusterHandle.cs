@@ -246,11 +246,16 @@ public sealed class RocketMQClusterHandle
     /// </summary>
     /// <returns>The number of letters that this call has resent.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The group is unknown, a broker group has no master or leader, or a letter can't be delivered any more.
+    /// The group is unknown or reads no retries, a broker group has no master or leader, or a letter can't be delivered any more.
     /// </exception>
     /// <exception cref="RocketMQException">A broker failed meanwhile. The next call continues with the remaining letters.</exception>
     public Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
-        AskAsync(waits => waits.ResendDeadLettersAsync(Named(group), cancellationToken), cancellationToken);
+        ResendDeadLettersAsync(group, toTopic: false, cancellationToken);
+
+    /// <inheritdoc cref="ResendDeadLettersAsync(string, CancellationToken)"/>
+    /// <param name="toTopic">Sends each letter to its topic, for a group that reads no retries. The other groups get it too.</param>
+    public Task<int> ResendDeadLettersAsync(string group, bool toTopic, CancellationToken cancellationToken = default) =>
+        AskAsync(waits => waits.ResendDeadLettersAsync(Named(group), toTopic, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Waits until a topic has at least one message and a consumer group has finished all its messages, including retries. A dead letter

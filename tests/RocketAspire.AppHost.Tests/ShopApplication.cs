@@ -81,6 +81,8 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         return response.IsSuccessStatusCode;
     }
 
+    public async Task<string> NameServersAsync() => (await app.GetConnectionStringAsync("rocketmq", Ct))!;
+
     public bool HasEnded(string resource) => app.ResourceNotifications.TryGetCurrentState(resource, out var current)
         && KnownResourceStates.TerminalStates.Contains(current.Snapshot.State?.Text);
 

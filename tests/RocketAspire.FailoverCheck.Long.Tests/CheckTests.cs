@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.AppHost.Tests;
+using RocketAspire.Client;
 using RocketAspire.FailoverCheck.Service;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
@@ -73,7 +74,26 @@ public sealed class CheckTests
     }
 
     [Fact]
-    public async Task Dead_letters_are_told_from_lost_orders_and_can_be_resent()
+    public async Task A_send_of_the_test_is_not_taken_for_that_of_a_service()
+    {
+        await using var shop = await Shops.StartAsync(Design.Answers503, Shops.SyncPair);
+        await shop.AssertRunsAsync(id: 1);
+        await using var producer = await RocketMQProducer.StartAsync(
+            new() { NameServers = await shop.NameServersAsync(), Group = "test" }, Ct);
+
+        var report = await shop.RocketMQ.AssertSurvivesFailoverAsync(
+            async (id, token) => (await producer.SendAsync(RocketMQMessage.Of("Orders", new { id }), token)).IsAcknowledged,
+            shop.CountAsync, new() { Rounds = FailoverRounds.Crash }, Ct);
+
+        Assert.Contains("No crash followed a send to topic Orders, because no service of the AppHost sends to it.", report.Notes);
+        Assert.DoesNotContain(report.Covered, static line => line.Contains("send to topic Orders", StringComparison.Ordinal));
+        Assert.Contains(report.Covered, static line => line.Contains("its send to topic Parcels", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Dead_letters_are_told_from_lost_orders_and_can_be_resent(bool toTopic)
     {
         await using var shop = await Shops.StartAsync(Design.GivesUp, Shops.SyncPair);
         await shop.CheckAsync(new() { Rounds = FailoverRounds.None });
@@ -91,7 +111,7 @@ public sealed class CheckTests
             await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RocketMQ.ResendDeadLettersAsync("packers", Ct));
         Assert.Equal(0, await shop.RocketMQ.ResendDeadLettersAsync("notifiers", Ct));
         await shop.AssertRunsAsync(id: 1);
-        Assert.Equal(letters.Count, await shop.RocketMQ.ResendDeadLettersAsync("packers", Ct));
+        Assert.Equal(letters.Count, await shop.RocketMQ.ResendDeadLettersAsync("packers", toTopic, Ct));
         await Eventually.TrueAsync("the effect", async () => await shop.CountAsync(failure.LostIds[0], Ct) == 1, shop.RocketMQ.WaitTimeout);
     }
 }

@@ -58,9 +58,10 @@ internal sealed class RelayLease(OutboxTarget target)
         if (held is null) return await InsertAsync(db, lease, token).ConfigureAwait(false);
         // With NOCOUNT, SQL Server doesn't report the changed row.
         if (held.Owner == owner) return true;
-        // Only the first holder counts, because machines may share a name. They would take the lease from each other without end.
-        var isLeftByCrash = _seen is null && RelayOwner.HasEnded(held.Owner);
+        var isFirstLook = _seen is null;
         if (held.Version != _seen?.Version) _seen = (held.Version, target.Time.GetTimestamp());
+        // Machines may share a name. With later looks, they would take the lease from each other without end.
+        var isLeftByCrash = isFirstLook && RelayOwner.HasEnded(held.Owner);
         return isLeftByCrash && await TakeAsync(db, held.Version, token).ConfigureAwait(false);
     }
 

@@ -54,7 +54,7 @@ internal sealed class ClusterWaits : IAsyncDisposable
         $"{group} to accept messages", token => WhyUnwritableAsync(group, token), static () => [], null, cancellationToken);
 
     /// <exception cref="InvalidOperationException">The group is unknown, a broker group can't be read, or a letter is refused.</exception>
-    public async Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken)
+    public async Task<int> ResendDeadLettersAsync(string group, bool toTopic, CancellationToken cancellationToken)
     {
         var topic = TopicNames.Dlq(group);
         var letters = await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false);
@@ -65,13 +65,25 @@ internal sealed class ClusterWaits : IAsyncDisposable
         await _waiter.UntilAsync(
             $"the route of {topic}", token => WhyUnlistedAsync(topic, letters, token), static () => [], null, cancellationToken)
             .ConfigureAwait(false);
-        var (resent, leftOut) = await DeadLetterOps.ResendAsync(reading.Brokers[0].Call, group, toTopic: false).ConfigureAwait(false);
+        var (resent, leftOut) = await ResendAsync(reading.Brokers[0].Call, group, toTopic).ConfigureAwait(false);
         if (leftOut == 0) return resent;
         throw new InvalidOperationException(
             $"{resent} dead letters of group {group} were resent, but not {leftOut}: brokers refuse them, or their topic is gone");
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    private static async Task<(int Resent, int LeftOut)> ResendAsync(OperationContext call, string group, bool toTopic)
+    {
+        try
+        {
+            return await DeadLetterOps.ResendAsync(call, group, toTopic).ConfigureAwait(false);
+        }
+        catch (OperationException e) when (e.Refusal is Refusals.NoRetries or Refusals.UnknownClients)
+        {
+            throw new InvalidOperationException($"{e.Message}; pass toTopic: true", e);
+        }
+    }
 
     private async Task<string?> WhyUnlistedAsync(string topic, IEnumerable<RocketMQReceivedMessage> messages, CancellationToken token)
     {

@@ -16,6 +16,7 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
     private const int MostSkipped = 32;
 
     private readonly Dictionary<(string Topic, int Id), long> _offsets = [];
+    private readonly Dictionary<int, long> _skipped = [];
     private bool _isLite;
 
     public BrokerReading Broker => broker;
@@ -77,6 +78,9 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
     /// <summary>The offset before which the group had finished all messages of one of the topic's queues.</summary>
     public long OffsetOf(int queueId) => _offsets.GetValueOrDefault((topic, queueId));
 
+    /// <summary>As <see cref="OffsetOf"/>, but before the messages of other tags that no member has passed yet.</summary>
+    public long ReachedOffsetOf(int queueId) => OffsetOf(queueId) - _skipped.GetValueOrDefault(queueId);
+
     /// <summary>Counts what lies beyond the position now, and what comes again later.</summary>
     /// <param name="stopsAtFirst">Whether it is enough to know that a retry waits.</param>
     /// <remarks>The order of the requests is the one that <see cref="PendingRetries"/> needs, so that no message slips through.</remarks>
@@ -125,7 +129,9 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
         var left = queue.From(OffsetOf(queue.Id)).Take(MostSkipped);
         var messages = await broker.PullAsync(left, record => new RocketMQReceivedMessage(record, broker.Group!)).ConfigureAwait(false);
         var ofOthers = messages.TakeWhile(message => !filter.Tags.Contains(message.Tag));
-        if (ofOthers.LastOrDefault() is { } last) _offsets[(topic, queue.Id)] = last.QueueOffset + 1;
+        if (ofOthers.LastOrDefault() is not { } last) return;
+        _skipped[queue.Id] = last.QueueOffset + 1 - OffsetOf(queue.Id);
+        _offsets[(topic, queue.Id)] = last.QueueOffset + 1;
     }
 
     /// <summary>One offset for each client; 0 for a client that doesn't have the queue.</summary>

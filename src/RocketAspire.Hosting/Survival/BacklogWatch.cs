@@ -55,11 +55,11 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, Topic
                 .Where(buffer => buffer.Key.BrokerName == reader.Group && buffer.Key.Topic == ofTopic.Key).ToList();
             foreach (var queue in ofTopic)
             {
-                var (part, offset) = (queue.Part, position.OffsetOf(queue.Part.Id));
-                Progress.Advance(queue.Broker, part.Topic, part.Id, offset);
+                var part = queue.Part;
+                Progress.Advance(queue.Broker, part.Topic, part.Id, position.OffsetOf(part.Id));
                 var isBuffered = buffers.Exists(buffer =>
                     buffer.Key.QueueId == part.Id && buffer.Value.CachedMsgCount > 0 && buffer.Value.CachedMsgMaxOffset >= part.First);
-                if (isBuffered || offset > part.First) _sinceMet ??= scope.Begin(scope.Options.CallTimeout);
+                if (isBuffered || position.ReachedOffsetOf(part.Id) > part.First) _sinceMet ??= scope.Begin(scope.Options.CallTimeout);
             }
         }
     }

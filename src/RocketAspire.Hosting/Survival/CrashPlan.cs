@@ -37,6 +37,8 @@ internal sealed class CrashPlan
         await stage.Roles.LearnSendersAsync(stage.Traffic, token).ConfigureAwait(false);
         foreach (var group in stage.Traffic.Groups.Where(group => stage.Roles.ConsumersOf(group).Count == 0))
             stage.Scope.Note($"No crash followed an acknowledgement of group {group.Name}, because no service of the AppHost runs it.");
+        foreach (var topic in stage.Traffic.Topics.Where(topic => stage.Roles.SendersOf(topic).Count == 0))
+            stage.Scope.Note($"No crash followed a send to topic {topic}, because no service of the AppHost sends to it.");
         List<CrashPlan> plans = [];
         foreach (var service in stage.Services.All.Intersect(stage.Services.Running))
         {

@@ -114,7 +114,7 @@ internal sealed class HopFinder(List<TopicSighting> topics, List<HopGroup> group
 
     private static string Either(List<HopGroup> alternatives) => string.Join(" or ", alternatives);
 
-    private string SenderOf(TopicSighting topic) => string.Join(" or ", sendersOf(topic.Topic));
+    private string SenderOf(TopicSighting topic) => ServiceRoles.Describe(sendersOf(topic.Topic));
 
     private string InputOf(List<HopGroup> readers) =>
         string.Join(" or ", readers.Select(group => Passed.FindLast(topic => group.Topics.Contains(topic.Topic))!.Topic).Distinct());

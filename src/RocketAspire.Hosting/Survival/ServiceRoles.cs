@@ -22,8 +22,12 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     private readonly HashSet<(string Group, IResource Service)> _consumers = [];
     private readonly HashSet<(string Topic, IResource Service)> _senders = [];
 
+    /// <summary>The topics with a message of an unknown process: that of a container, of the test or of another program.</summary>
+    private readonly HashSet<string> _withStrangers = new(StringComparer.Ordinal);
+
     /// <summary>Writes "api", or "api or worker".</summary>
-    public static string Describe(IEnumerable<IResource> candidates) => string.Join(" or ", candidates.Select(static one => one.Name));
+    public static string Describe(List<string> senders) =>
+        senders.Count == 0 ? "the test or another program" : string.Join(" or ", senders);
 
     public async Task LearnAsync(OrderTraffic traffic, CancellationToken token)
     {
@@ -37,9 +41,11 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         foreach (var group in traffic.Groups)
             _consumers.UnionWith(group.ClientIds.Select(OfClient).OfType<IResource>().Select(service => (group.Name, service)));
         await brokers.AskAsync(ReadProducersAsync, token).ConfigureAwait(false);
-        foreach (var (topic, service) in await traffic.ReadLatestAsync(OfMessage, token).ConfigureAwait(false))
+        var latest = await traffic.ReadLatestAsync(one => (OfMessage(one), IsOfStranger(one)), token).ConfigureAwait(false);
+        foreach (var (topic, (service, isOfStranger)) in latest)
         {
             if (service is not null) _senders.Add((topic, service));
+            else if (isOfStranger) _withStrangers.Add(topic);
         }
     }
 
@@ -47,7 +53,7 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     public Task LearnSendersAsync(OrderTraffic traffic, CancellationToken token) => scope.TryUntilAsync(HeartbeatInterval, async () =>
     {
         await LearnAsync(traffic, token).ConfigureAwait(false);
-        var unclear = traffic.Topics.Find(topic => !KnowsSenderOf(topic) && SendersOf(topic).Count > 1);
+        var unclear = traffic.Topics.Find(topic => !_withStrangers.Contains(topic) && GuessSendersOf(topic).Count > 1);
         if (unclear is null || _processes.Count == 0) return null;
         await Task.Delay(TimeSpan.FromSeconds(1), token).ConfigureAwait(false);
         return unclear;
@@ -59,19 +65,28 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         var known = services.All.FindAll(service => _consumers.Contains((group.Name, service)));
         var runsInTest = group.ClientIds.Any(static id => ProcessOfClient(id) == Environment.ProcessId);
         if (known.Count > 0 || runsInTest) return known;
-        return Referring(target => target is RocketMQConsumerGroupResource declared && declared.GroupName == group.Name);
+        return Referring(services.All, target => target is RocketMQConsumerGroupResource declared && declared.GroupName == group.Name);
     }
 
     public HopGroup NameOf(ActiveGroup group) => new(group.Name, group.Topics, ConsumersOf(group).ConvertAll(static one => one.Name));
 
-    public List<IResource> SendersOf(string topic)
+    /// <summary>Empty when no service sends to the topic, but the test or another program.</summary>
+    public List<IResource> SendersOf(string topic) =>
+        [.. services.All.Where(service => _senders.Contains((topic, service))).Union(GuessSendersOf(topic))];
+
+    public bool IsSureSender(IResource service, string topic) =>
+        _senders.Contains((topic, service)) || GuessSendersOf(topic).SequenceEqual([service]);
+
+    /// <summary>Whether each send to the topic is of this service.</summary>
+    public bool IsOnlySender(IResource service, string topic)
     {
-        var known = services.All.FindAll(service => _senders.Contains((topic, service)));
-        if (known.Count > 0) return known;
-        return Referring(target => target is RocketMQTopicResource declared && declared.TopicName == topic);
+        var hasOtherSender = _withStrangers.Contains(topic) && service is not ContainerResource;
+        return !hasOtherSender && SendersOf(topic).SequenceEqual([service]);
     }
 
-    public bool KnowsSenderOf(string topic) => _senders.Any(sender => sender.Topic == topic);
+    /// <summary>Holds only for a message whose process was running at the last <see cref="LearnAsync"/>, or before.</summary>
+    public bool MayHaveSent(IResource service, StoredMessage message) =>
+        OfMessage(message) is { } sender ? sender == service : service is ContainerResource || !IsOfStranger(message);
 
     /// <summary>Null when the id names no process of a service.</summary>
     public IResource? OfClient(string clientId) => ProcessOfClient(clientId) is { } id ? _processes.GetValueOrDefault(id) : null;
@@ -82,10 +97,13 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         // An application may choose the message's id, and a broker may not have heard the producer's heartbeat yet.
         var client = _clientsByAddress.GetValueOrDefault(message.Record.BornHost.ToString());
         if (client is not null && OfClient(client) is { } connected) return connected;
-        if (MessageId().Match(message.Id) is not { Success: true } match) return null;
-        var lowBits = ushort.Parse(match.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        var lowBits = ProcessOfMessage(message);
         return _processes.FirstOrDefault(process => unchecked((ushort)process.Key) == lowBits).Value;
     }
+
+    private static ushort? ProcessOfMessage(StoredMessage message) => MessageId().Match(message.Id) is { Success: true } match
+        ? ushort.Parse(match.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        : null;
 
     private static int? ProcessOfClient(string clientId) =>
         ClientId().Match(clientId) is { Success: true } match ? int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
@@ -109,10 +127,22 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
         return null;
     }
 
-    private List<IResource> Referring(Func<IResource, bool> isTarget)
+    private bool IsOfStranger(StoredMessage message) =>
+        ProcessOfMessage(message) is { } lowBits && !_processes.Keys.Any(id => unchecked((ushort)id) == lowBits);
+
+    /// <summary>The services that may have sent what no known process has.</summary>
+    private List<IResource> GuessSendersOf(string topic)
+    {
+        if (_withStrangers.Contains(topic)) return Referring([.. services.All.OfType<ContainerResource>()], IsTopic);
+        return _senders.Any(sender => sender.Topic == topic) ? [] : Referring(services.All, IsTopic);
+
+        bool IsTopic(IResource target) => target is RocketMQTopicResource declared && declared.TopicName == topic;
+    }
+
+    private List<IResource> Referring(List<IResource> candidates, Func<IResource, bool> isTarget)
     {
         var cluster = scope.Cluster.Resource;
-        var referring = services.All.FindAll(service => ServiceConnections.ReferencesOf(service, cluster).Any(isTarget));
-        return referring.Count > 0 ? referring : services.All;
+        var referring = candidates.FindAll(service => ServiceConnections.ReferencesOf(service, cluster).Any(isTarget));
+        return referring.Count > 0 ? referring : candidates;
     }
 }

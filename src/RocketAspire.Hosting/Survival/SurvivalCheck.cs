@@ -180,8 +180,10 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 
     private string DescribePath()
     {
-        var topics = stage.Traffic.Topics.ConvertAll(topic => $"topic {topic} from {ServiceRoles.Describe(stage.Roles.SendersOf(topic))}");
+        var topics = stage.Traffic.Topics.ConvertAll(topic => $"topic {topic} from {SendersOf(topic)}");
         var groups = stage.Traffic.Groups.ConvertAll(stage.Roles.NameOf);
         return $"The orders passed {Names.List(topics)}; and {(groups.Count == 0 ? "no group" : Names.List(groups))}.";
+
+        string SendersOf(string topic) => ServiceRoles.Describe(stage.Roles.SendersOf(topic).ConvertAll(static service => service.Name));
     }
 }

@@ -15,9 +15,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     public bool IsStored { get; private set; }
 
     /// <summary>Whether the send is known to be of this service.</summary>
-    public bool IsCertain => stage.Roles.KnowsSenderOf(topic) || IsOnlySender;
-
-    private bool IsOnlySender => stage.Roles.SendersOf(topic).Count == 1;
+    public bool IsCertain => stage.Roles.IsSureSender(service, topic);
 
     /// <summary>Our brokers name the held sends, so the mark must miss none. On the others, each send behind the mark counts.</summary>
     public async Task HoldAsync(CancellationToken token)
@@ -32,7 +30,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     public async Task ReadAsync(CancellationToken token)
     {
         // This also knows of a delayed or transactional message, which is in no topic yet.
-        var needsNoMessage = IsOnlySender && stage.Answers.HasFault;
+        var needsNoMessage = stage.Roles.IsOnlySender(service, topic) && stage.Answers.HasFault;
         if (needsNoMessage) IsStored = (await stage.Answers.ReadUnansweredAsync().ConfigureAwait(false)).Count > 0;
         else IsStored = (await ReadUnansweredAsync(token).ConfigureAwait(false)).Count > 0;
     }
@@ -53,7 +51,9 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     public async Task<string?> WhyNotRepeatedAsync(CancellationToken token)
     {
         if (_unanswered.Count == 0) return null;
-        var later = await ReadOwnAsync(token).ConfigureAwait(false);
+        var messages = await ReadBehindMarkAsync(token).ConfigureAwait(false);
+        // The process that repeats the send is still unknown.
+        var later = messages.FindAll(message => (stage.Roles.OfMessage(message) ?? service) == service);
         var isSettled = _unanswered.TrueForAll(message => IsSettled(message, later));
         return isSettled ? null : $"{service.Name} hasn't repeated its unanswered send to topic {topic}";
     }
@@ -63,7 +63,11 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     {
         var text = OrderMark.TextOf(message);
         if (stage.Ledger.Orders.Find(one => one.Mark.IsIn(text)) is { } order)
-            return !order.IsAccepted || later.Exists(one => order.Mark.IsIn(OrderMark.TextOf(one)));
+        {
+            // Another tag is another step of the order.
+            var ofSameStep = later.Where(one => one.Received.Tag == message.Received.Tag);
+            return !order.IsAccepted || ofSameStep.Any(one => order.Mark.IsIn(OrderMark.TextOf(one)));
+        }
 
         var refused = stage.Ledger.Orders.Skip(_earlierOrders)
             .Where(static one => one is { Moment: OrderMoment.AroundCrash, IsAccepted: false });
@@ -73,16 +77,13 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
 
     private async Task<List<StoredMessage>> ReadUnansweredAsync(CancellationToken token)
     {
-        var own = await ReadOwnAsync(token).ConfigureAwait(false);
+        var messages = await ReadBehindMarkAsync(token).ConfigureAwait(false);
+        var own = messages.FindAll(message => stage.Roles.MayHaveSent(service, message));
         if (!stage.Answers.HasFault) return own;
         var held = await stage.Answers.ReadUnansweredAsync().ConfigureAwait(false);
         return own.FindAll(message => held.Contains(message.Received.OffsetMessageId));
     }
 
-    /// <summary>The messages behind the mark, except those that are known to be of another service.</summary>
-    private async Task<List<StoredMessage>> ReadOwnAsync(CancellationToken token)
-    {
-        var messages = await stage.Traffic.ReadMessagesAsync(topic, _mark, static message => message, token).ConfigureAwait(false);
-        return messages.FindAll(message => (stage.Roles.OfMessage(message) ?? service) == service);
-    }
+    private Task<List<StoredMessage>> ReadBehindMarkAsync(CancellationToken token) =>
+        stage.Traffic.ReadMessagesAsync(topic, _mark, static message => message, token);
 }
