@@ -248,7 +248,7 @@ public sealed class RocketMQClusterHandle
     /// <exception cref="InvalidOperationException">
     /// The group is unknown or reads no retries, a broker group has no master or leader, or a letter can't be delivered any more.
     /// </exception>
-    /// <exception cref="RocketMQException">A broker failed meanwhile. The next call continues with the remaining letters.</exception>
+    /// <exception cref="RocketMQException">A broker didn't acknowledge a letter. The next call continues with that one.</exception>
     public Task<int> ResendDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
         ResendDeadLettersAsync(group, toTopic: false, cancellationToken);
 

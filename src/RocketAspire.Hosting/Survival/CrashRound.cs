@@ -47,8 +47,8 @@ internal sealed class CrashRound(SurvivalStage stage, CrashPlan plan)
 
         await stage.RestoreAsync().ConfigureAwait(false);
         await flow.EndAsync().ConfigureAwait(false);
-        var died = victims.Count > 1 ? $"The {victims.Count} replicas of {_service.Name} died together" : $"{_service.Name} died alone";
-        return new(FailoverRounds.Crash, $"{died}{moments.Conclude(age)}.{downtime.Story}")
+        var replicas = victims.Count > 1 ? $" ({victims.Count} replicas)" : "";
+        return new(FailoverRounds.Crash, $"{_service.Name}{replicas} died alone{moments.Conclude(age)}.{downtime.Story}")
         {
             Crashed = [_service],
             EarlierErrors = errors,

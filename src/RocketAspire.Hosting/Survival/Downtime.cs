@@ -13,9 +13,9 @@ internal sealed class Downtime(SurvivalStage stage, IResource dead)
     /// <summary>Empty, or a blank and a sentence.</summary>
     public string Story => (_groups.Count > 0, _hasOrders) switch
     {
-        (true, true) => $" It stayed down for new orders and for the handlers of {Names.List(_groups)}.",
-        (true, false) => $" It stayed down for the handlers of {Names.List(_groups)}.",
-        (false, true) => " It stayed down for new orders.",
+        (true, true) => $" It stayed down while new orders arrived and the handlers of {Names.List(_groups)} ran.",
+        (true, false) => $" It stayed down while the handlers of {Names.List(_groups)} ran.",
+        (false, true) => " It stayed down while new orders arrived.",
         _ => "",
     };
 
