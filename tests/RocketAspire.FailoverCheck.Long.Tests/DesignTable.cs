@@ -98,7 +98,9 @@ public sealed class DesignTable
         Assert.Equal(round, failure.Round);
         Assert.Contains(hop, failure.Message, StringComparison.Ordinal);
         Assert.Contains(remedy, failure.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("warn: RocketAspire", failure.Message, StringComparison.Ordinal);
+        // Two orders that race for a coarse key make their handler fail, and that warning belongs in the message.
+        var others = failure.Message.Split('\n').Where(static line => !line.Contains("failed: HandledKeys.Id", StringComparison.Ordinal));
+        Assert.DoesNotContain(others, static line => line.Contains("warn: RocketAspire", StringComparison.Ordinal));
         return failure;
     }
 }

@@ -33,7 +33,7 @@ public enum Design
     /// <summary>As <see cref="Outbox"/>, but its handler takes each order of a customer for the first one.</summary>
     CoarseKey,
 
-    /// <summary>As <see cref="CoarseKey"/>, but orders and follow-ups share a topic, and each group takes one tag.</summary>
+    /// <summary>As <see cref="CoarseKey"/>, but each group takes one tag of the same topic, and only the API has a relay.</summary>
     CoarseKeyInOneTopic,
 
     /// <summary>Its handler commits and then sends, and skips the retry of a failed send as a duplicate.</summary>

@@ -16,7 +16,8 @@ builder.Services.AddHttpClient("api", client => client.BaseAddress = new(builder
 builder.Services.AddDbContext<ShopDb>(options => options.UseSqlite(builder.Configuration.GetConnectionString("database")));
 builder.AddRocketMQProducer(
     "rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = design != Design.Careless });
-if (chosen.HasOutbox) builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+if (chosen.HasOutbox)
+    builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.DisableRelay = !isApi && design == Design.CoarseKeyInOneTopic);
 if (roles.Contains("packers")) builder.AddRocketMQConsumer<Packer, Order>("packers");
 if (roles.Contains("notifiers")) builder.AddRocketMQConsumer<Notifier, Order>("notifiers");
 if (isApi) builder.Services.AddHostedService(services => services.GetRequiredService<Desk>());

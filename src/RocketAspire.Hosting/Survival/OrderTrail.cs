@@ -73,7 +73,8 @@ internal sealed class OrderTrail(SurvivalStage stage, TrackedOrder order)
 
     private List<string> SendersOf(TrailStep step)
     {
-        var known = stage.Services.All.FindAll(service => step.Found.Exists(found => stage.Roles.OfMessage(found.Message) == service));
+        var involved = step.Found.SelectMany(found => new[] { stage.Roles.AuthorOf(found.Message), stage.Roles.OfMessage(found.Message) });
+        var known = stage.Services.All.FindAll(involved.Contains);
         return (known.Count > 0 ? known : stage.Roles.SendersOf(step.Topic)).ConvertAll(static service => service.Name);
     }
 

@@ -96,7 +96,12 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     {
         // An application may choose the message's id, and a broker may not have heard the producer's heartbeat yet.
         var client = _clientsByAddress.GetValueOrDefault(message.Record.BornHost.ToString());
-        if (client is not null && OfClient(client) is { } connected) return connected;
+        return client is not null && OfClient(client) is { } connected ? connected : AuthorOf(message);
+    }
+
+    /// <summary>The service that has made the message's id. Where services share an outbox, the relay of another one may send it.</summary>
+    public IResource? AuthorOf(StoredMessage message)
+    {
         var lowBits = ProcessOfMessage(message);
         return _processes.FirstOrDefault(process => unchecked((ushort)process.Key) == lowBits).Value;
     }
