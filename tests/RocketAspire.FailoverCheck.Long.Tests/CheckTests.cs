@@ -73,8 +73,10 @@ public sealed class CheckTests
         Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.Zero, TimeSpan.FromMinutes(1));
     }
 
-    [Fact]
-    public async Task A_send_of_the_test_is_not_taken_for_that_of_a_service()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_send_of_the_test_is_not_taken_for_that_of_a_service(bool hasOwnIds)
     {
         await using var shop = await Shops.StartAsync(Design.Answers503, Shops.SyncPair);
         await shop.AssertRunsAsync(id: 1);
@@ -82,12 +84,47 @@ public sealed class CheckTests
             new() { NameServers = await shop.NameServersAsync(), Group = "test" }, Ct);
 
         var report = await shop.RocketMQ.AssertSurvivesFailoverAsync(
-            async (id, token) => (await producer.SendAsync(RocketMQMessage.Of("Orders", new { id }), token)).IsAcknowledged,
-            shop.CountAsync, new() { Rounds = FailoverRounds.Crash }, Ct);
+            PlaceAsync, shop.CountAsync, new() { Rounds = FailoverRounds.Crash }, Ct);
 
         Assert.Contains("No crash followed a send to topic Orders, because no service of the AppHost sends to it.", report.Notes);
         Assert.DoesNotContain(report.Covered, static line => line.Contains("send to topic Orders", StringComparison.Ordinal));
         Assert.Contains(report.Covered, static line => line.Contains("its send to topic Parcels", StringComparison.Ordinal));
+
+        async Task<bool> PlaceAsync(int id, CancellationToken token)
+        {
+            var message = RocketMQMessage.Of("Orders", new { id }) with { MessageId = hasOwnIds ? $"order-{id}" : null };
+            return (await producer.SendAsync(message, token)).IsAcknowledged;
+        }
+    }
+
+    [Fact]
+    public async Task A_group_that_reads_no_retries_gets_its_dead_letter_only_through_the_topic()
+    {
+        await using var shop = await Shops.StartAsync(Design.RefersToUnusedGroup, "single");
+        await shop.AssertRunsAsync(id: 1);
+        RocketMQConsumerOptions options = new()
+        {
+            NameServers = await shop.NameServersAsync(),
+            Group = "unused",
+            Subscriptions = ["Orders"],
+            Orderly = true,
+            MaxReconsumeTimes = 0,
+        };
+        var calls = 0;
+        await using var consumer = await RocketMQConsumer.StartAsync(options, (_, _) =>
+        {
+            var isFirst = Interlocked.Increment(ref calls) == 1;
+            return ValueTask.FromResult(isFirst ? ConsumeResult.RetryLater : ConsumeResult.Success);
+        }, Ct);
+        await shop.RocketMQ.WaitForDeadLettersAsync("unused", cancellationToken: Ct);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RocketMQ.ResendDeadLettersAsync("unused", Ct));
+
+        Assert.EndsWith("pass toTopic: true", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(await shop.RocketMQ.GetMessagesAsync("Orders", Ct));
+        Assert.Equal(1, await shop.RocketMQ.ResendDeadLettersAsync("unused", toTopic: true, Ct));
+        await shop.RocketMQ.WaitUntilConsumedAsync("Orders", "unused", cancellationToken: Ct);
+        Assert.Equal(2, Volatile.Read(ref calls));
     }
 
     [Theory]
@@ -112,6 +149,8 @@ public sealed class CheckTests
         Assert.Equal(0, await shop.RocketMQ.ResendDeadLettersAsync("notifiers", Ct));
         await shop.AssertRunsAsync(id: 1);
         Assert.Equal(letters.Count, await shop.RocketMQ.ResendDeadLettersAsync("packers", toTopic, Ct));
+        var orders = await shop.RocketMQ.GetMessagesAsync("Orders", Ct);
+        Assert.Equal(toTopic ? 2 : 1, orders.Count(order => order.MessageId == letters[0].MessageId));
         await Eventually.TrueAsync("the effect", async () => await shop.CountAsync(failure.LostIds[0], Ct) == 1, shop.RocketMQ.WaitTimeout);
     }
 }

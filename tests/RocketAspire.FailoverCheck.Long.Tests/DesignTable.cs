@@ -63,7 +63,8 @@ public sealed class DesignTable
 
     [Theory]
     [InlineData(Design.RelaysWithNewId, "doubled in the send of api: topic Orders has it under", "again under a new id")]
-    [InlineData(Design.RemembersInMemory, "doubled in group packers of api, behind topic Orders", "the handler ran twice")]
+    // The order has one follow-up or two, because the crash can come between the handler's commit and its send.
+    [InlineData(Design.RemembersInMemory, "doubled in group packers of api,", "Record each handled message in the transaction")]
     public async Task A_doubled_order_is_reported_with_its_hop(Design design, string hop, string remedy)
     {
         await using var shop = await Shops.StartAsync(design, Shops.SyncPair);

@@ -25,7 +25,9 @@ internal sealed class Relay(Chosen chosen, IRocketMQProducer producer, IServiceS
     {
         var untilMs = DateTimeOffset.UtcNow.AddSeconds(KeepsId ? 60 : 15).ToUnixTimeMilliseconds();
         await stored.ExecuteUpdateAsync(set => set.SetProperty(one => one.LeasedUntilMs, untilMs), token);
-        var message = RocketMQMessage.Of("Orders", new Order(row.OrderId)) with { MessageId = KeepsId ? row.Id : null };
+        // In upper case, a GUID looks like an id that a client has made in another process.
+        var id = KeepsId ? row.Id : Guid.NewGuid().ToString("N").ToUpperInvariant();
+        var message = RocketMQMessage.Of("Orders", new Order(row.OrderId)) with { MessageId = id };
         if (await producer.TrySendAsync(message, attempts: 1)) await stored.ExecuteDeleteAsync(token);
         else await stored.ExecuteUpdateAsync(set => set.SetProperty(one => one.LeasedUntilMs, 0), token);
     }

@@ -44,7 +44,7 @@ internal sealed class AcknowledgementWatch(SurvivalStage stage, IResource servic
             select GroupPosition.TryAskStatusAsync(master, topic, @group.Name);
         var answers = await Task.WhenAll(questions).ConfigureAwait(false);
         var clients = answers.SelectMany(static answer => answer?.Clients.AsEnumerable() ?? []);
-        var own = clients.Where(client => (stage.Roles.OfClient(client.Key) ?? service) == service).ToList();
+        var own = clients.Where(client => (stage.Origins.OfClient(client.Key) ?? service) == service).ToList();
         if (own.Count == 0) return null;
         var isNew = false;
         foreach (var (queue, offset) in own.SelectMany(static client => client.Value))

@@ -53,12 +53,12 @@ internal sealed class CrashMoments
     public async Task<long?> UntilAsync(IReadOnlyCollection<ActiveGroup> groups, CancellationToken token)
     {
         var limit = _scope.Begin(_scope.TimeToTopic);
-        if (_send is null) return await UntilAcknowledgedAsync(limit, token).ConfigureAwait(false);
-        await UntilStoredAsync(_send, groups, limit, token).ConfigureAwait(false);
-        if (!_send.IsStored || _watch is null) return null;
+        if (_send is not null) await UntilStoredAsync(_send, groups, limit, token).ConfigureAwait(false);
+        if (_watch is null || _send is { IsStored: false }) return null;
+        if (_send is null) return await UntilAcknowledgedAsync(_watch, limit, token).ConfigureAwait(false);
         // An acknowledgement before the send is too old by now.
         await _watch.ReadAsync(token).ConfigureAwait(false);
-        return await UntilAcknowledgedAsync(_scope.Begin(TimeForAcknowledgement), token).ConfigureAwait(false);
+        return await UntilAcknowledgedAsync(_watch, _scope.Begin(TimeForAcknowledgement), token).ConfigureAwait(false);
     }
 
     /// <summary>Call it when the service is dead.</summary>
@@ -97,11 +97,11 @@ internal sealed class CrashMoments
     }
 
     /// <summary>After an acknowledgement that is seen too late, a better one gets only a short time.</summary>
-    private async Task<long?> UntilAcknowledgedAsync(WaitLimit limit, CancellationToken token)
+    private async Task<long?> UntilAcknowledgedAsync(AcknowledgementWatch watch, WaitLimit limit, CancellationToken token)
     {
-        while (_watch is not null && !limit.HasPassed())
+        while (!limit.HasPassed())
         {
-            if (await _watch.ReadAsync(token).ConfigureAwait(false) is { } since)
+            if (await watch.ReadAsync(token).ConfigureAwait(false) is { } since)
             {
                 if (Stopwatch.GetElapsedTime(since) <= _plan.Tolerance) return since;
                 // A client soon repeats a send that has no answer.

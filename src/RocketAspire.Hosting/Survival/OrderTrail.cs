@@ -73,7 +73,8 @@ internal sealed class OrderTrail(SurvivalStage stage, TrackedOrder order)
 
     private List<string> SendersOf(TrailStep step)
     {
-        var involved = step.Found.SelectMany(found => new[] { stage.Roles.AuthorOf(found.Message), stage.Roles.OfMessage(found.Message) });
+        var involved = step.Found.Select(static found => found.Message)
+            .SelectMany(message => new[] { stage.Origins.AuthorOf(message), stage.Origins.OfMessage(message) });
         var known = stage.Services.All.FindAll(involved.Contains);
         return (known.Count > 0 ? known : stage.Roles.SendersOf(step.Topic)).ConvertAll(static service => service.Name);
     }

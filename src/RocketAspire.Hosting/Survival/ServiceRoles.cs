@@ -1,29 +1,24 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>
-/// Learns which services run a group and which send to a topic. Apache's clients and ours put their process id into their own id and into
-/// those of their messages. Where neither shows a service, as in a container, each service with a fitting reference counts.
+/// Learns which services run a group and which send to a topic. Where no process shows that, as in a container, each service with a fitting
+/// reference counts.
 /// </summary>
-internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices services, TestedBrokers brokers)
+internal sealed class ServiceRoles(SurvivalScope scope, TestedServices services, ClientOrigins origins)
 {
-    /// <summary>Clients tell a broker their id every 30 s.</summary>
+    /// <summary>A producer of Apache's Java client may tell a broker its id only after 30 s.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(35);
 
-    /// <summary>Also those that have ended. Null: the system has given the id to two services, one after the other.</summary>
-    private readonly Dictionary<int, IResource?> _processes = [];
-    private readonly Dictionary<string, string> _clientsByAddress = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, IResource Service)> _consumers = [];
     private readonly HashSet<(string Topic, IResource Service)> _senders = [];
 
-    /// <summary>The topics with a message of an unknown process: that of a container, of the test or of another program.</summary>
-    private readonly HashSet<string> _withStrangers = new(StringComparer.Ordinal);
+    /// <summary>The senders whose messages have ids that name them.</summary>
+    private readonly HashSet<(string Topic, IResource Service)> _authors = [];
+    private readonly HashSet<(string Topic, SenderKind Kind)> _kinds = [];
 
     /// <summary>Writes "api", or "api or worker".</summary>
     public static string Describe(List<string> senders) =>
@@ -31,31 +26,28 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
 
     public async Task LearnAsync(OrderTraffic traffic, CancellationToken token)
     {
-        foreach (var (id, service) in services.Processes())
-        {
-            var isReused = _processes.GetValueOrDefault(id, service) != service;
-            _processes[id] = isReused ? null : service;
-        }
-
+        await origins.LearnAsync(token).ConfigureAwait(false);
         await traffic.DiscoverAsync(token).ConfigureAwait(false);
         foreach (var group in traffic.Groups)
-            _consumers.UnionWith(group.ClientIds.Select(OfClient).OfType<IResource>().Select(service => (group.Name, service)));
-        await brokers.AskAsync(ReadProducersAsync, token).ConfigureAwait(false);
-        var latest = await traffic.ReadLatestAsync(one => (OfMessage(one), IsOfStranger(one)), token).ConfigureAwait(false);
-        foreach (var (topic, (service, isOfStranger)) in latest)
+            _consumers.UnionWith(group.ClientIds.Select(origins.OfClient).OfType<IResource>().Select(service => (group.Name, service)));
+        var latest = await traffic.ReadLatestAsync(one => (origins.KindOf(one), origins.OfMessage(one), origins.AuthorOf(one)), token)
+            .ConfigureAwait(false);
+        // A heartbeat may have explained them since.
+        _kinds.RemoveWhere(static one => one.Kind == SenderKind.Unknown);
+        foreach (var (topic, (kind, sender, author)) in latest)
         {
-            if (service is not null) _senders.Add((topic, service));
-            else if (isOfStranger) _withStrangers.Add(topic);
+            _kinds.Add((topic, kind));
+            if (sender is not null) _senders.Add((topic, sender));
+            if (author is not null) _authors.Add((topic, author));
         }
     }
 
-    /// <summary>Also waits for the heartbeat of a producer whose messages have ids of the application's own.</summary>
+    /// <summary>Also waits for the heartbeat of a producer whose messages' ids don't name it.</summary>
     public Task LearnSendersAsync(OrderTraffic traffic, CancellationToken token) => scope.TryUntilAsync(HeartbeatInterval, async () =>
     {
         await LearnAsync(traffic, token).ConfigureAwait(false);
-        var unclear = traffic.Topics.Find(topic => !_withStrangers.Contains(topic) && GuessSendersOf(topic).Count > 1);
-        if (unclear is null || _processes.Count == 0) return null;
-        await Task.Delay(TimeSpan.FromSeconds(1), token).ConfigureAwait(false);
+        var unclear = traffic.Topics.Find(NeedsHeartbeat);
+        if (unclear is not null) await Task.Delay(TimeSpan.FromSeconds(1), token).ConfigureAwait(false);
         return unclear;
     }, token);
 
@@ -63,8 +55,7 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     public List<IResource> ConsumersOf(ActiveGroup group)
     {
         var known = services.All.FindAll(service => _consumers.Contains((group.Name, service)));
-        var runsInTest = group.ClientIds.Any(static id => ProcessOfClient(id) == Environment.ProcessId);
-        if (known.Count > 0 || runsInTest) return known;
+        if (known.Count > 0 || group.ClientIds.Any(ClientOrigins.IsOfTest)) return known;
         return Referring(services.All, target => target is RocketMQConsumerGroupResource declared && declared.GroupName == group.Name);
     }
 
@@ -80,66 +71,31 @@ internal sealed partial class ServiceRoles(SurvivalScope scope, TestedServices s
     /// <summary>Whether each send to the topic is of this service.</summary>
     public bool IsOnlySender(IResource service, string topic)
     {
-        var hasOtherSender = _withStrangers.Contains(topic) && service is not ContainerResource;
+        var hasOtherSender = Has(topic, SenderKind.Test) || (Has(topic, SenderKind.Stranger) && service is not ContainerResource);
         return !hasOtherSender && SendersOf(topic).SequenceEqual([service]);
     }
 
-    /// <summary>Holds only for a message whose process was running at the last <see cref="LearnAsync"/>, or before.</summary>
-    public bool MayHaveSent(IResource service, StoredMessage message) =>
-        OfMessage(message) is { } sender ? sender == service : service is ContainerResource || !IsOfStranger(message);
-
-    /// <summary>Null when the id names no process of a service.</summary>
-    public IResource? OfClient(string clientId) => ProcessOfClient(clientId) is { } id ? _processes.GetValueOrDefault(id) : null;
-
-    /// <inheritdoc cref="OfClient"/>
-    public IResource? OfMessage(StoredMessage message)
+    /// <inheritdoc cref="ClientOrigins.KindOf"/>
+    public bool MayHaveSent(IResource service, string topic, StoredMessage message) => origins.KindOf(message) switch
     {
-        // An application may choose the message's id, and a broker may not have heard the producer's heartbeat yet.
-        var client = _clientsByAddress.GetValueOrDefault(message.Record.BornHost.ToString());
-        return client is not null && OfClient(client) is { } connected ? connected : AuthorOf(message);
-    }
+        SenderKind.Service => origins.OfMessage(message) == service,
+        SenderKind.Test => false,
+        SenderKind.Stranger => service is ContainerResource,
+        _ => !_authors.Contains((topic, service)),
+    };
 
-    /// <summary>The service that has made the message's id. Where services share an outbox, the relay of another one may send it.</summary>
-    public IResource? AuthorOf(StoredMessage message)
-    {
-        var lowBits = ProcessOfMessage(message);
-        return _processes.FirstOrDefault(process => unchecked((ushort)process.Key) == lowBits).Value;
-    }
+    private bool Has(string topic, SenderKind kind) => _kinds.Contains((topic, kind));
 
-    private static ushort? ProcessOfMessage(StoredMessage message) => MessageId().Match(message.Id) is { Success: true } match
-        ? ushort.Parse(match.Groups[1].ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture)
-        : null;
-
-    private static int? ProcessOfClient(string clientId) =>
-        ClientId().Match(clientId) is { Success: true } match ? int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
-
-    [GeneratedRegex("@([0-9]{1,9})[#@]")]
-    private static partial Regex ClientId();
-
-    /// <summary>Two bytes of the process id follow an IP address, or in a gRPC client a version and a MAC address.</summary>
-    [GeneratedRegex("^(?:(?:[0-9A-F]{8}|[0-9A-F]{32})(?<1>[0-9A-F]{4})[0-9A-F]{20}|01[0-9A-F]{12}(?<1>[0-9A-F]{4})[0-9A-F]{16})$")]
-    private static partial Regex MessageId();
-
-    private async Task<string?> ReadProducersAsync(ClusterReading reading)
-    {
-        foreach (var master in TestedBrokers.MastersOf(reading))
-        {
-            var table = await master.Call.Admin.Brokers.GetProducersAsync(master.Address, master.Call.Token).ConfigureAwait(false);
-            foreach (var producer in table.Groups.Values.SelectMany(static producers => producers))
-                _clientsByAddress[producer.RemoteIp.TrimStart('/')] = producer.ClientId;
-        }
-
-        return null;
-    }
-
-    private bool IsOfStranger(StoredMessage message) =>
-        ProcessOfMessage(message) is { } lowBits && !_processes.Keys.Any(id => unchecked((ushort)id) == lowBits);
+    /// <summary>Whether a heartbeat can still show a service to be a sender. It never shows a container.</summary>
+    private bool NeedsHeartbeat(string topic) => Has(topic, SenderKind.Unknown)
+        && services.All.Exists(service => service is not ContainerResource && !_senders.Contains((topic, service)));
 
     /// <summary>The services that may have sent what no known process has.</summary>
     private List<IResource> GuessSendersOf(string topic)
     {
-        if (_withStrangers.Contains(topic)) return Referring([.. services.All.OfType<ContainerResource>()], IsTopic);
-        return _senders.Any(sender => sender.Topic == topic) ? [] : Referring(services.All, IsTopic);
+        var hasUnknown = Has(topic, SenderKind.Unknown);
+        if (hasUnknown && !Has(topic, SenderKind.Service)) return Referring(services.All, IsTopic);
+        return hasUnknown || Has(topic, SenderKind.Stranger) ? Referring([.. services.All.OfType<ContainerResource>()], IsTopic) : [];
 
         bool IsTopic(IResource target) => target is RocketMQTopicResource declared && declared.TopicName == topic;
     }

@@ -10,7 +10,9 @@ internal sealed record SurvivalStage(
 
     public AnswerHold Answers { get; } = new(Scope, Brokers);
 
-    public ServiceRoles Roles { get; } = new(Scope, Services, Brokers);
+    public ClientOrigins Origins { get; } = new(Services, Brokers);
+
+    public ServiceRoles Roles => field ??= new(Scope, Services, Origins);
 
     public BacklogBuilder Backlog => field ??= new(this);
 

@@ -53,7 +53,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
         if (_unanswered.Count == 0) return null;
         var messages = await ReadBehindMarkAsync(token).ConfigureAwait(false);
         // The process that repeats the send is still unknown.
-        var later = messages.FindAll(message => (stage.Roles.OfMessage(message) ?? service) == service);
+        var later = messages.FindAll(message => (stage.Origins.OfMessage(message) ?? service) == service);
         var isSettled = _unanswered.TrueForAll(message => IsSettled(message, later));
         return isSettled ? null : $"{service.Name} hasn't repeated its unanswered send to topic {topic}";
     }
@@ -78,7 +78,7 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     private async Task<List<StoredMessage>> ReadUnansweredAsync(CancellationToken token)
     {
         var messages = await ReadBehindMarkAsync(token).ConfigureAwait(false);
-        var own = messages.FindAll(message => stage.Roles.MayHaveSent(service, message));
+        var own = messages.FindAll(message => stage.Roles.MayHaveSent(service, topic, message));
         if (!stage.Answers.HasFault) return own;
         var held = await stage.Answers.ReadUnansweredAsync().ConfigureAwait(false);
         return own.FindAll(message => held.Contains(message.Received.OffsetMessageId));
