@@ -9,8 +9,11 @@ namespace RocketAspire.Hosting.Survival;
 
 internal enum SenderKind
 {
-    /// <summary>The message's id names no known process, and no broker has heard a heartbeat of its producer.</summary>
+    /// <summary>The application has chosen the message's id, and no broker has heard a heartbeat of its producer.</summary>
     Unknown,
+
+    /// <summary>No heartbeat is known either. The id names a stranger's process, unless it only looks so, as a GUID can.</summary>
+    Unconfirmed,
     Service,
     Test,
 
@@ -24,6 +27,9 @@ internal enum SenderKind
 /// </summary>
 internal sealed partial class ClientOrigins(TestedServices services, TestedBrokers brokers)
 {
+    /// <summary>Such a client sends through a proxy, so no broker hears its heartbeat.</summary>
+    private const int GrpcIdLength = 34;
+
     /// <summary>Also those that have ended. Null: the system has given the id to two services, one after the other.</summary>
     private readonly Dictionary<int, IResource?> _processes = [];
     private readonly Dictionary<string, string> _clientsByAddress = new(StringComparer.Ordinal);
@@ -59,10 +65,13 @@ internal sealed partial class ClientOrigins(TestedServices services, TestedBroke
     public SenderKind KindOf(StoredMessage message)
     {
         if (OfMessage(message) is not null) return SenderKind.Service;
-        if (ProcessOfMessage(message) == unchecked((ushort)Environment.ProcessId)) return SenderKind.Test;
-        if (ProducerOf(message) is not { } client || ProcessOfClient(client) is not { } id) return SenderKind.Unknown;
-        if (id == Environment.ProcessId) return SenderKind.Test;
-        return _processes.ContainsKey(id) ? SenderKind.Unknown : SenderKind.Stranger;
+        var author = ProcessOfMessage(message);
+        var producer = ProcessOfClient(ProducerOf(message) ?? "");
+        if (author == unchecked((ushort)Environment.ProcessId) || producer == Environment.ProcessId) return SenderKind.Test;
+        if (producer is { } id && !_processes.ContainsKey(id)) return SenderKind.Stranger;
+        var namesStranger = author is not null && !_processes.Keys.Any(known => unchecked((ushort)known) == author);
+        if (!namesStranger) return SenderKind.Unknown;
+        return message.Id.Length == GrpcIdLength ? SenderKind.Stranger : SenderKind.Unconfirmed;
     }
 
     private static ushort? ProcessOfMessage(StoredMessage message) => MessageId().Match(message.Id) is { Success: true } match

@@ -33,7 +33,7 @@ internal sealed class ServiceRoles(SurvivalScope scope, TestedServices services,
         var latest = await traffic.ReadLatestAsync(one => (origins.KindOf(one), origins.OfMessage(one), origins.AuthorOf(one)), token)
             .ConfigureAwait(false);
         // A heartbeat may have explained them since.
-        _kinds.RemoveWhere(static one => one.Kind == SenderKind.Unknown);
+        _kinds.RemoveWhere(static one => one.Kind is SenderKind.Unknown or SenderKind.Unconfirmed);
         foreach (var (topic, (kind, sender, author)) in latest)
         {
             _kinds.Add((topic, kind));
@@ -71,7 +71,7 @@ internal sealed class ServiceRoles(SurvivalScope scope, TestedServices services,
     /// <summary>Whether each send to the topic is of this service.</summary>
     public bool IsOnlySender(IResource service, string topic)
     {
-        var hasOtherSender = Has(topic, SenderKind.Test) || (Has(topic, SenderKind.Stranger) && service is not ContainerResource);
+        var hasOtherSender = Has(topic, SenderKind.Test) || (HasStranger(topic) && service is not ContainerResource);
         return !hasOtherSender && SendersOf(topic).SequenceEqual([service]);
     }
 
@@ -86,16 +86,21 @@ internal sealed class ServiceRoles(SurvivalScope scope, TestedServices services,
 
     private bool Has(string topic, SenderKind kind) => _kinds.Contains((topic, kind));
 
+    private bool HasStranger(string topic) => Has(topic, SenderKind.Stranger) || Has(topic, SenderKind.Unconfirmed);
+
     /// <summary>Whether a heartbeat can still show a service to be a sender. It never shows a container.</summary>
-    private bool NeedsHeartbeat(string topic) => Has(topic, SenderKind.Unknown)
-        && services.All.Exists(service => service is not ContainerResource && !_senders.Contains((topic, service)));
+    private bool NeedsHeartbeat(string topic)
+    {
+        var isUnclear = Has(topic, SenderKind.Unconfirmed) || (Has(topic, SenderKind.Unknown) && GuessSendersOf(topic).Count != 1);
+        return isUnclear && services.All.Exists(service => service is not ContainerResource && !_senders.Contains((topic, service)));
+    }
 
     /// <summary>The services that may have sent what no known process has.</summary>
     private List<IResource> GuessSendersOf(string topic)
     {
-        var hasUnknown = Has(topic, SenderKind.Unknown);
-        if (hasUnknown && !Has(topic, SenderKind.Service)) return Referring(services.All, IsTopic);
-        return hasUnknown || Has(topic, SenderKind.Stranger) ? Referring([.. services.All.OfType<ContainerResource>()], IsTopic) : [];
+        if (HasStranger(topic)) return Referring([.. services.All.OfType<ContainerResource>()], IsTopic);
+        var lacksSender = Has(topic, SenderKind.Unknown) && !Has(topic, SenderKind.Service);
+        return lacksSender ? Referring(services.All, IsTopic) : [];
 
         bool IsTopic(IResource target) => target is RocketMQTopicResource declared && declared.TopicName == topic;
     }

@@ -97,7 +97,13 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 
         await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage).RunAsync, token).ConfigureAwait(false);
         var election = new ElectionRound(stage);
-        if (election.Applies) await RunRoundAsync(FailoverRounds.Outage, election.RunAsync, token).ConfigureAwait(false);
+        if (election.Applies)
+        {
+            // The leaders' connections tell who has sent, and they end in this round.
+            await stage.Origins.LearnAsync(token).ConfigureAwait(false);
+            await RunRoundAsync(FailoverRounds.Outage, election.RunAsync, token).ConfigureAwait(false);
+        }
+
         await RunCrashesAsync(token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.Redelivery, new RedeliveryRound(stage, start).RunAsync, token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage).RunAsync, token).ConfigureAwait(false);
