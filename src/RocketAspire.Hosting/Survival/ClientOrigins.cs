@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations;
 
