@@ -39,6 +39,17 @@ public sealed class DesignTable
         Assert.All(moments, moment => Assert.Contains(report.Covered, line => line.Contains(moment, StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task The_relay_of_another_service_may_repeat_an_unanswered_send()
+    {
+        await using var shop = await Shops.StartAsync(Design.Outbox, "dledger");
+
+        var report = await shop.CheckAsync(new() { Rounds = FailoverRounds.Crash });
+
+        Assert.Contains(report.Covered, static line => line.Contains("send to topic Orders", StringComparison.Ordinal));
+        Assert.DoesNotContain(report.Notes, static note => note.Contains("hasn't repeated", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(Design.SwallowsFailedSend, "dledger", FailoverRounds.Outage, InSend, "failed unnoticed")]
     [InlineData(Design.QueuesInMemory, "single", FailoverRounds.Outage, InSend, "waited in memory")]

@@ -22,7 +22,7 @@ internal enum SenderKind
 
 /// <summary>
 /// Tells the process behind a client or a message. Apache's clients and ours put their process id into their own id and into those of their
-/// messages. An application may choose a message's id, and it may look the same, so the id can confirm a process but not rule one out.
+/// messages. An application may choose a message's id, and it may look the same, so only an id of the gRPC form rules a process out.
 /// </summary>
 internal sealed partial class ClientOrigins(TestedServices services, TestedBrokers brokers)
 {

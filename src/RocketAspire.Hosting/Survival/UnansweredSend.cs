@@ -52,11 +52,14 @@ internal sealed class UnansweredSend(SurvivalStage stage, IResource service, str
     {
         if (_unanswered.Count == 0) return null;
         var messages = await ReadBehindMarkAsync(token).ConfigureAwait(false);
-        // The process that repeats the send is still unknown.
-        var later = messages.FindAll(message => (stage.Origins.OfMessage(message) ?? service) == service);
+        var later = messages.FindAll(MayBeRepetition);
         var isSettled = _unanswered.TrueForAll(message => IsSettled(message, later));
         return isSettled ? null : $"{service.Name} hasn't repeated its unanswered send to topic {topic}";
     }
+
+    /// <summary>A restarted process may still be unknown, and services that share an outbox table send each other's messages.</summary>
+    private bool MayBeRepetition(StoredMessage message) =>
+        (stage.Origins.OfMessage(message) ?? service) == service || _unanswered.Exists(one => one.Id == message.Id);
 
     /// <summary>A service owes nothing for an order that it hasn't accepted.</summary>
     private bool IsSettled(StoredMessage message, List<StoredMessage> later)
