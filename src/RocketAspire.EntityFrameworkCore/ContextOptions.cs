@@ -25,11 +25,14 @@ internal static class ContextOptions
     private sealed class Configuration<TContext> : IDbContextOptionsConfiguration<TContext>
         where TContext : DbContext
     {
+        // A plain AddDbContext makes new options for each context.
+        private OutboxTarget[]? _targets;
+
         public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
         {
             if (serviceProvider.GetService<InboxSetup<TContext>>() is not null) optionsBuilder.AddInterceptors(new InboxGuard());
-            if (OutboxRegistration.TargetsOf(serviceProvider, typeof(TContext)) is [_, ..] targets)
-                OutboxExtension.AddTo(optionsBuilder, targets);
+            _targets ??= OutboxRegistration.TargetsOf(serviceProvider, typeof(TContext));
+            if (_targets.Length > 0) OutboxExtension.AddTo(optionsBuilder, _targets);
         }
     }
 }

@@ -22,6 +22,9 @@ internal sealed class HeldSweep(TimeSpan interval, TimeProvider time)
     /// <summary>Makes sure that a whole pass follows at once.</summary>
     public void Restart() => (_pause, _isRepeated) = (TimeSpan.Zero, _pages > 0);
 
+    /// <summary>A look at an empty outbox counts as a whole pass.</summary>
+    public void FoundNone() => (NextKey, _endedAt, _pause, _pages, _isRepeated) = (1, time.GetTimestamp(), interval, 0, false);
+
     public void Passed(List<PendingMessage> page, bool hasSent)
     {
         _pages++;

@@ -67,6 +67,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         Activity.Current = null;
+        await using var context = target.Contexts.Keep().ConfigureAwait(false);
         using var grace = stoppingToken.Register(() =>
         {
             _sends.CancelAfter(StopGrace);
@@ -95,7 +96,6 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     private async Task WorkOrWaitAsync(CancellationToken stopping)
     {
         if (target.UsesTables) await target.Database.MarkOnceAsync(stopping).ConfigureAwait(false);
-        await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
         if (await FindWorkAsync(stopping).ConfigureAwait(false))
         {
             var hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
@@ -107,6 +107,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
                 return;
             }
 
+            await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
             await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
         }
 
@@ -117,7 +118,15 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     {
         var isSignalled = target.Signal.Take();
         if (isSignalled) return true;
+        await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
         var first = await target.Store.PeekAsync(stopping).ConfigureAwait(false);
+        if (first is null)
+        {
+            // The next message so needn't wait for the queries of held and postponed rows.
+            _sweep.FoundNone();
+            _postponed.FoundNone();
+        }
+
         if (first is { DueAtMs: { } dueAtMs }) return _postponed.HasWork(dueAtMs);
         return first is not null && (first.IsReady || _sweep.IsDue);
     }

@@ -43,6 +43,8 @@ internal sealed class PostponedRows(OutboxTarget target)
         return IsOffering ? await target.Store.ReadPostponedAsync(DateTimeOffset.MaxValue, _offerRows, token).ConfigureAwait(false) : due;
     }
 
+    public void FoundNone() => (_lookedAt, HasMore) = (target.Time.GetTimestamp(), false);
+
     public void Passed(List<PendingMessage> page, IEnumerable<PendingMessage> sent)
     {
         HasMore = page.Count > 0 && !page.Except(sent).Any();

@@ -39,21 +39,17 @@ internal sealed class RelayLease(OutboxTarget target)
     {
         _isTaken = false;
         if (!target.UsesTables) return;
-        var (name, owner) = (target.Connection, _owner);
-        await target.Contexts.RunAsync(db => db.Rows<OutboxLeaseRow>().Where(row => row.Connection == name && row.Owner == owner)
-            .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, (string?)null), token)).ConfigureAwait(false);
+        await target.Contexts.RunAsync(db => LeaseStatements.ReleaseAsync(db, target.Connection, _owner, token)).ConfigureAwait(false);
     }
 
     /// <param name="expired">The version in which the lease of another relay may be taken.</param>
     private async Task<bool> TakeAsync(DbContext db, long expired, CancellationToken token)
     {
         var (name, owner) = (target.Connection, _owner);
-        var lease = db.Rows<OutboxLeaseRow>().Where(row => row.Connection == name);
-        var changed = await lease.Where(row => row.Owner == null || row.Owner == owner || row.Version == expired).ExecuteUpdateAsync(
-            set => set.SetProperty(static row => row.Owner, owner).SetProperty(static row => row.Version, static row => row.Version + 1),
-            token).ConfigureAwait(false);
+        var changed = await LeaseStatements.TakeAsync(db, name, owner, expired, token).ConfigureAwait(false);
         if (changed > 0) return true;
 
+        var lease = db.Rows<OutboxLeaseRow>().Where(row => row.Connection == name);
         var held = await lease.Select(static row => new { row.Version, row.Owner }).FirstOrDefaultAsync(token).ConfigureAwait(false);
         if (held is null) return await InsertAsync(db, lease, token).ConfigureAwait(false);
         // With NOCOUNT, SQL Server doesn't report the changed row.

@@ -1,7 +1,9 @@
-using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
 using RocketAspire.Client.Common;
 using RocketAspire.EntityFrameworkCore.Tables;
+using static RocketAspire.EntityFrameworkCore.Outbox.RoundQueries;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -21,28 +23,17 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// </remarks>
 internal sealed class TableOutboxStore(ContextSource contexts, string connection, TimeProvider time) : IOutboxStore
 {
-    // A page then takes at most 8 MB.
-    private const int MaxInlineBytes = 16 * 1024;
-    private const int HeldKeysPerQuery = 100;
+    private readonly ConditionalWeakTable<IModel, RoundQueries> _queries = [];
 
-    // The HeldKey of a postponed row is this plus its time of delivery, so the index gives these rows last, and in that order.
-    private const long Postponed = 1L << 62;
+    public Task<FirstRow?> PeekAsync(CancellationToken token) => contexts.RunAsync(db => QueriesOf(db).Peek(db, connection, token));
 
-    public Task<FirstRow?> PeekAsync(CancellationToken token) => RunAsync(rows => rows
-        .OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id)
-        .Select(static row => new FirstRow(row.Id, row.HeldKey == 0, row.HeldKey >= Postponed ? row.HeldKey - Postponed : null))
-        .FirstOrDefaultAsync(token));
-
-    public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) => ReadAsync(static row => row.HeldKey <= 0, token);
+    public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) => ReadAsync(long.MinValue, 0, IOutboxStore.PageRows, token);
 
     public Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token) =>
-        ReadAsync(row => row.HeldKey >= fromKey && row.HeldKey < Postponed, token);
+        ReadAsync(fromKey, Postponed - 1, IOutboxStore.PageRows, token);
 
-    public Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token)
-    {
-        var lastKey = Postponed + until.ToUnixTimeMilliseconds();
-        return ReadAsync(row => row.HeldKey >= Postponed && row.HeldKey <= lastKey, token, limit);
-    }
+    public Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token) =>
+        ReadAsync(Postponed, Postponed + until.ToUnixTimeMilliseconds(), limit, token);
 
     /// <summary>This skips through the index, so the number of rows doesn't matter.</summary>
     public async Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token)
@@ -50,8 +41,8 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
         HashSet<long> held = [];
         for (var open = keys.Distinct().Order().ToList(); open is [var first, ..];)
         {
-            var found = await RunAsync(rows => rows.Where(row => row.HeldKey >= first).OrderBy(static row => row.HeldKey)
-                .Select(static row => row.HeldKey).Take(HeldKeysPerQuery).ToListAsync(token)).ConfigureAwait(false);
+            var found = await contexts.RunAsync(db => QueriesOf(db).HeldKeys(db, connection, first).ToListAsync(token).AsTask())
+                .ConfigureAwait(false);
             held.UnionWith(found.Where(key => open.BinarySearch(key) >= 0));
             if (found.Count < HeldKeysPerQuery) break;
             open.RemoveAll(key => key <= found[^1]);
@@ -65,7 +56,11 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
             is { } row ? message with { Headers = row.Headers, Body = row.Body } : null);
 
     public Task DeleteAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
-        MySqlStatements.AreNeeded(db) ? MySqlStatements.DeleteAsync(db, messages, token) : Only(db, messages).ExecuteDeleteAsync(token));
+    {
+        if (MySqlStatements.AreNeeded(db)) return MySqlStatements.DeleteAsync(db, messages, token);
+        var (ids, messageIds) = IdsOf(messages);
+        return QueriesOf(db).Delete(db, ids, messageIds, token);
+    });
 
     public Task HoldAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
         MySqlStatements.AreNeeded(db) ? MySqlStatements.HoldAsync(db, messages, [], token) : Only(db, messages)
@@ -143,24 +138,22 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
     private static DateTimeOffset TimeOf(long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms);
 
     /// <summary>A database that was restored or has failed over can give an id again, so the message's id must match too.</summary>
+    private static (List<long> Ids, List<string> MessageIds) IdsOf(IReadOnlyCollection<PendingMessage> messages) =>
+        ([.. messages.Select(static one => one.Id)], [.. messages.Select(static one => one.MessageId)]);
+
     private static IQueryable<OutboxRow> Only(DbContext db, IReadOnlyCollection<PendingMessage> messages)
     {
-        var (ids, messageIds) = (messages.Select(static one => one.Id).ToList(), messages.Select(static one => one.MessageId).ToList());
+        var (ids, messageIds) = IdsOf(messages);
         return db.Rows<OutboxRow>().Where(row => ids.Contains(row.Id) && messageIds.Contains(row.MessageId));
     }
 
     private Task<int> ChangeFailedAsync(long id, Func<IQueryable<OutboxRow>, Task<int>> change, CancellationToken token) =>
         RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0).ChangeAsync(change, token));
 
-    private Task<List<PendingMessage>> ReadAsync(
-        Expression<Func<OutboxRow, bool>> range, CancellationToken token, int limit = IOutboxStore.PageRows) => RunAsync(rows => rows
-        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(limit)
-        .Select(static row => new PendingMessage(row.Id, row.KeyHash, row.MessageId, row.Topic, row.Attempts, row.RetryAtMs)
-        {
-            Headers = row.SizeBytes <= MaxInlineBytes ? row.Headers : null,
-            Body = row.SizeBytes <= MaxInlineBytes ? row.Body : null,
-        })
-        .ToListAsync(token));
+    private RoundQueries QueriesOf(DbContext db) => _queries.GetOrCreateValue(db.Model);
+
+    private Task<List<PendingMessage>> ReadAsync(long firstKey, long lastKey, int limit, CancellationToken token) =>
+        contexts.RunAsync(db => QueriesOf(db).Read(db, connection, firstKey, lastKey, limit).ToListAsync(token).AsTask());
 
     private Task<T> RunAsync<T>(Func<IQueryable<OutboxRow>, Task<T>> query)
     {

@@ -9,6 +9,8 @@ namespace RocketAspire.EntityFrameworkCore.Tables;
 /// <summary>Gives each piece of background work a context of the application, in a scope of its own.</summary>
 internal sealed class ContextSource(IServiceProvider services, Type type)
 {
+    private readonly AsyncLocal<KeptContext?> _kept = new();
+
     public string Name => type.Name;
 
     /// <summary>Returns the remedy when the error says that the database lacks one of the tables, and otherwise null.</summary>
@@ -29,6 +31,9 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
 
         bool Names(string text) => cause.Message.Contains(text, StringComparison.OrdinalIgnoreCase);
     }
+
+    /// <summary>Lets the caller's further work share a context. Not for a request, which may select its own database.</summary>
+    public KeptContext Keep() => _kept.Value = new();
 
     /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
     /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
@@ -57,19 +62,33 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
         // Each poll would otherwise be a trace of its own.
         using var untraced = SuppressInstrumentationScope.Begin();
         ClientScope.Current?.BeginHousekeeping();
-        var scope = services.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        var kept = _kept.Value;
+        var scope = kept is null ? null : await kept.TakeAsync().ConfigureAwait(false);
+        scope ??= new(services.CreateAsyncScope());
+        var isKept = false;
+        try
         {
-            var db = (DbContext?)scope.ServiceProvider.GetService(type) ?? throw new InvalidOperationException(
-                $"the outbox or inbox needs {Name} as a service: add it with AddDbContext, AddDbContextPool or an Aspire integration");
-            try
-            {
-                return await work(db).ConfigureAwait(false);
-            }
-            catch (Exception e) when (WhyTableIsMissing(db, e) is { } remedy)
-            {
-                throw new InvalidOperationException(remedy, e);
-            }
+            var result = await WithContextAsync(scope.Services.ServiceProvider, work).ConfigureAwait(false);
+            isKept = kept is not null && kept.Keep(scope);
+            return result;
+        }
+        finally
+        {
+            if (!isKept) await scope.Services.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<T> WithContextAsync<T>(IServiceProvider scope, Func<DbContext, Task<T>> work)
+    {
+        var db = (DbContext?)scope.GetService(type) ?? throw new InvalidOperationException(
+            $"the outbox or inbox needs {Name} as a service: add it with AddDbContext, AddDbContextPool or an Aspire integration");
+        try
+        {
+            return await work(db).ConfigureAwait(false);
+        }
+        catch (Exception e) when (WhyTableIsMissing(db, e) is { } remedy)
+        {
+            throw new InvalidOperationException(remedy, e);
         }
     }
 }

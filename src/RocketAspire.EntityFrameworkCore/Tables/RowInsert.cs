@@ -73,11 +73,7 @@ internal sealed class RowInsert
     private static object ParameterOf(DbContext db, RocketMQRow row, IProperty column, int index)
     {
         var value = column.PropertyInfo is { } member ? member.GetValue(row) : AddedColumns.ValueOf(column);
-        var mapping = column.GetRelationalTypeMapping();
-        // EF maps these texts and numbers by itself, and would copy a parameter.
-        if (value is not null && column.PropertyInfo is not null && mapping.Converter is null) return value;
-        using var command = db.Database.GetDbConnection().CreateCommand();
-        return mapping.CreateParameter(command, $"column{index}", value, column.IsNullable);
+        return SqlValues.ParameterOf(db, column, value, index);
     }
 
     private string SqlFor(int rows)
