@@ -2,14 +2,16 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
-/// <summary>What one message costs the relay.</summary>
+/// <summary>This part is about the statements and contexts of the relay's cycle.</summary>
 public abstract partial class DatabaseTests
 {
     [Fact]
@@ -67,6 +69,46 @@ public abstract partial class DatabaseTests
         {
             using (ExecutionContext.SuppressFlow()) return Task.Run(IdAsync);
         }
+    }
+
+    [Fact]
+    public async Task The_lease_is_taken_and_released_in_a_model_that_converts_all_texts()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartBareAsync(builder =>
+        {
+            site.AddContext<CapitalsDb>(builder);
+            builder.AddRocketMQOutbox<CapitalsDb>("rocketmq");
+        });
+        await using var db = site.Open();
+        var free = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "ROCKETMQ" && row.Owner == null);
+
+        for (var id = 1; id <= 2; id++)
+        {
+            await shop.RequestAsync<CapitalsDb>(own =>
+            {
+                own.Publish(new OrderPlaced(id));
+                return own.SaveChangesAsync();
+            });
+            await site.RocketMQ.WaitForMessagesAsync("Orders", id, cancellationToken: Ct);
+            await Eventually.TrueAsync("a free lease", () => free.AnyAsync(Ct));
+        }
+
+        Assert.Equal([1, 2], (await site.IdsAsync()).Order());
+    }
+
+    private sealed class CapitalsDb(DbContextOptions<CapitalsDb> options) : DbContext(options)
+    {
+        protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
+            configurationBuilder.Properties<string>().HaveConversion<SwappedCase>();
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddRocketMQTables();
+    }
+
+    private sealed class SwappedCase() : ValueConverter<string, string>(static text => Swap(text), static text => Swap(text))
+    {
+        private static string Swap(string text) =>
+            string.Concat(text.Select(static one => char.IsUpper(one) ? char.ToLowerInvariant(one) : char.ToUpperInvariant(one)));
     }
 
     private sealed class FinishedQueries : DbCommandInterceptor
