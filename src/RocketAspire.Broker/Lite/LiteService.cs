@@ -33,7 +33,7 @@ internal sealed class LiteService : IAsyncDisposable
     private readonly ConcurrentDictionary<string, bool> _indexing = new(StringComparer.Ordinal);
     private readonly LogInterval _noParent;
     private readonly LogInterval _noLmq;
-    private readonly ITimer _lookTimer;
+    private readonly Sweeper _sweeper;
     private readonly ITimer _cleanTimer;
     private int _hasNews;
 
@@ -51,7 +51,8 @@ internal sealed class LiteService : IAsyncDisposable
         tables.Topics.Changed += ForgetDeleted;
         tables.ConsumerOffsets.GroupRemoved += group => _orders.Clean((_, other) => other != group);
         _store.Arrived += OnArrived;
-        _lookTimer = _time.CreateTimer(static service => ((LiteService)service!).OfferVisible(), this, LookInterval, LookInterval);
+        _sweeper = new(LookInterval, () => _orders.HasDeadlines, OfferVisible, _time);
+        _orders.Changed += _sweeper.Wake;
         _cleanTimer = _time.CreateTimer(static service => ((LiteService)service!).Clean(), this, CleanInterval, CleanInterval);
     }
 
@@ -229,7 +230,7 @@ internal sealed class LiteService : IAsyncDisposable
     {
         _store.Arrived -= OnArrived;
         _tables.Topics.Changed -= ForgetDeleted;
-        await _lookTimer.DisposeAsync().ConfigureAwait(false);
+        await _sweeper.DisposeAsync().ConfigureAwait(false);
         await _cleanTimer.DisposeAsync().ConfigureAwait(false);
         await Held.DisposeAsync().ConfigureAwait(false);
     }

@@ -34,6 +34,15 @@ internal sealed class OrderInfoTable : IReplicatedTable
 
     public event Action? Changed;
 
+    /// <summary>Whether <see cref="TakeFree"/> may yet return a queue.</summary>
+    public bool HasDeadlines
+    {
+        get
+        {
+            lock (_gate) return _free.Count > 0;
+        }
+    }
+
     /// <summary>Whether messages of the queue are in hand, so that no more may be handed out.</summary>
     public bool Blocks(string? attemptId, string topic, string group, int queueId, long nowMs)
     {

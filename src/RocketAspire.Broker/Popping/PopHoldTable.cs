@@ -68,13 +68,13 @@ internal sealed class PopHoldTable : IAsyncDisposable
     private readonly Dictionary<string, HashSet<string>> _groups = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Topic, string Group)> _retries = new(StringComparer.Ordinal);
     private readonly TimeProvider _time;
-    private readonly ITimer _timer;
+    private readonly Sweeper _sweeper;
     private int _count;
 
     public PopHoldTable(TimeProvider time)
     {
         _time = time;
-        _timer = time.CreateTimer(static table => ((PopHoldTable)table!).WakeExpired(), this, ScanInterval, ScanInterval);
+        _sweeper = new(ScanInterval, () => Count > 0, WakeExpired, time);
     }
 
     public int Count => Volatile.Read(ref _count);
@@ -94,6 +94,7 @@ internal sealed class PopHoldTable : IAsyncDisposable
             // By deadline, as on Apache's brokers. A pop that was woken in vain keeps its turn, or one member could get all messages.
             pops.Insert(pops.FindLastIndex(other => other.ExpiresAtMs <= pop.ExpiresAtMs) + 1, pop);
             Volatile.Write(ref _count, _count + 1);
+            _sweeper.Wake();
             if (!followsTopic) return PopHold.Held;
             if (!_groups.TryGetValue(pop.Topic, out var groups)) _groups[pop.Topic] = groups = new(StringComparer.Ordinal);
             groups.Add(pop.Group);
@@ -153,7 +154,7 @@ internal sealed class PopHoldTable : IAsyncDisposable
     /// <summary>Forgets the requests of a closed connection.</summary>
     public void RemoveConnection(RemotingConnection connection) => TakeAll(pop => ReferenceEquals(pop.Connection, connection));
 
-    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+    public ValueTask DisposeAsync() => _sweeper.DisposeAsync();
 
     private static void Add(ref List<HeldPop>? woken, HeldPop? pop)
     {

@@ -20,6 +20,16 @@ internal sealed class PopLedger(
 {
     private readonly PopState _state = new();
 
+    /// <inheritdoc cref="PopState.GotQueues"/>
+    public event Action? GotQueues
+    {
+        add => _state.GotQueues += value;
+        remove => _state.GotQueues -= value;
+    }
+
+    /// <summary>False until a group pops here: until then nothing is revived or committed.</summary>
+    public bool HasQueues => _state.HasQueues;
+
     public string ReviveTopic => log.Topic;
 
     /// <summary>Check points that are not done.</summary>

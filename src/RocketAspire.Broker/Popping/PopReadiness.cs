@@ -16,6 +16,9 @@ internal sealed class PopReadiness(
     private bool _loaded;
     private long? _readableAt;
 
+    /// <summary>Whether the ledger may have to be loaded or dropped. Without elections, only a master loads it, and only once.</summary>
+    public bool MayChange => role is not null || (writes is not SlaveReplication && !Volatile.Read(ref _loaded));
+
     public void Start()
     {
         if (role is not null) role.LeadEnded += OnLeadEnded;

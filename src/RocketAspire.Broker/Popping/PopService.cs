@@ -56,7 +56,7 @@ internal sealed class PopService : IAsyncDisposable
         _readiness = new PopReadiness(_ledger, RetryTopics, store, writes, role);
         var retries = new PopRetryWriter(RetryTopics, store, writer, _metrics, tables, liveOptions, address);
         var reviver = new PopReviver(_ledger, retries, store, writer, liveOptions, time, logger);
-        _reviveLoop = new ReviveLoop(_readiness, reviver, Orders, HeldPops, time, logger);
+        _reviveLoop = new ReviveLoop(_readiness, _ledger, reviver, Orders, HeldPops, time, logger);
         TimedRecords = new TimedPopRecords(_ledger, _readiness, writer.Deleted, time, logger);
         Progress = new PopProgress(_ledger, Orders, liveOptions, time);
         Check = new PopCheck(tables.Topics, tables.Groups, _readiness, filters, liveOptions);

@@ -20,6 +20,17 @@ internal sealed class PopState
     // The end of each queue of the revive log.
     private readonly Dictionary<int, long> _ends = [];
 
+    /// <summary>Raised under the lock, when <see cref="HasQueues"/> has become true.</summary>
+    public event Action? GotQueues;
+
+    public bool HasQueues
+    {
+        get
+        {
+            lock (_gate) return _queues.Count > 0;
+        }
+    }
+
     /// <summary>Check points that are not done.</summary>
     public int Count
     {
@@ -239,7 +250,9 @@ internal sealed class PopState
     private PopQueue QueueLocked(string topic, string group, int queueId)
     {
         if (_queues.TryGetValue((topic, group, queueId), out var queue)) return queue;
-        return _queues[(topic, group, queueId)] = new PopQueue(topic, group, queueId);
+        _queues[(topic, group, queueId)] = queue = new PopQueue(topic, group, queueId);
+        if (_queues.Count == 1) GotQueues?.Invoke();
+        return queue;
     }
 
     private void Add(PopQueue queue, CheckPoint checkPoint)

@@ -5,17 +5,23 @@ namespace RocketAspire.Broker.Popping;
 
 /// <summary>Periodically frees ordered queues and revives messages whose invisible time is over.</summary>
 internal sealed class ReviveLoop(
-    PopReadiness readiness, PopReviver reviver, OrderInfoTable orders, PopHoldTable holds, TimeProvider time, ILogger logger)
-    : IAsyncDisposable
+    PopReadiness readiness, PopLedger ledger, PopReviver reviver, OrderInfoTable orders, PopHoldTable holds, TimeProvider time,
+    ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
     private readonly CancellationTokenSource _stop = new();
-    private ITimer? _timer;
+    private Sweeper? _sweeper;
     private volatile Task _running = Task.CompletedTask;
     private int _busy;
 
-    public void Start() => _timer = time.CreateTimer(static loop => ((ReviveLoop)loop!).Look(), this, Interval, Interval);
+    public void Start()
+    {
+        _sweeper = new(Interval, () => readiness.MayChange || ledger.HasQueues || orders.HasDeadlines, Look, time);
+        ledger.GotQueues += _sweeper.Wake;
+        orders.Changed += _sweeper.Wake;
+        _sweeper.Wake();
+    }
 
     /// <summary>Completes after a round that began after this call.</summary>
     public async Task StepAsync()
@@ -26,7 +32,7 @@ internal sealed class ReviveLoop(
 
     public async ValueTask DisposeAsync()
     {
-        if (_timer is not null) await _timer.DisposeAsync().ConfigureAwait(false);
+        if (_sweeper is not null) await _sweeper.DisposeAsync().ConfigureAwait(false);
         await _stop.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(false);
         _stop.Dispose();

@@ -35,13 +35,13 @@ public sealed class PullHoldTable : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Topic, int QueueId), List<HeldPull>> _held = [];
     private readonly TimeProvider _time;
-    private readonly ITimer _timer;
+    private readonly Sweeper _sweeper;
     private int _count;
 
     public PullHoldTable(TimeProvider time)
     {
         _time = time;
-        _timer = time.CreateTimer(static state => ((PullHoldTable)state!).WakeExpired(), this, ScanInterval, ScanInterval);
+        _sweeper = new(ScanInterval, () => Count > 0, WakeExpired, time);
     }
 
     public int Count => Volatile.Read(ref _count);
@@ -56,6 +56,7 @@ public sealed class PullHoldTable : IAsyncDisposable
             if (!_held.TryGetValue(key, out var pulls)) _held[key] = pulls = [];
             pulls.Add(pull);
             _count++;
+            _sweeper.Wake();
             return true;
         }
     }
@@ -94,7 +95,7 @@ public sealed class PullHoldTable : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+    public ValueTask DisposeAsync() => _sweeper.DisposeAsync();
 
     private void WakeExpired()
     {
