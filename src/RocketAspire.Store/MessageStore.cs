@@ -397,8 +397,10 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     void IStoreListener.OnAppended()
     {
         // SYNC_FLUSH: visibility follows the sync, so it is asked for also when the sender doesn't wait (WAIT=false).
-        if (_options.Flush == FlushMode.Sync) _commit.Request();
-        else if (_options.Confirm == ConfirmMode.WhenStored) _dispatcher.Signal();
+        var isSync = _options.Flush == FlushMode.Sync;
+        if (isSync) _commit.Request();
+        else _commit.RequestInTime();
+        if (!isSync && _options.Confirm == ConfirmMode.WhenStored) _dispatcher.Signal();
         Appended?.Invoke();
     }
 

@@ -17,7 +17,7 @@ internal sealed class PopReadiness(
     private long? _readableAt;
 
     /// <summary>Whether the ledger may have to be loaded or dropped. Without elections, only a master loads it, and only once.</summary>
-    public bool MayChange => role is not null || (writes is not SlaveReplication && !Volatile.Read(ref _loaded));
+    public bool MayChange => role is not null || (!writes.NeverAcceptsWrites && !Volatile.Read(ref _loaded));
 
     public void Start()
     {

@@ -13,6 +13,9 @@ public interface IReplicatedWrites
     /// <summary>The failure of a write that must succeed before this node replicates again, such as its vote; otherwise null.</summary>
     IOException? BlockingFailure => null;
 
+    /// <summary>True on a slave, whose role lasts until it stops. Nothing needs to ask <see cref="AcceptsWrites"/> again there.</summary>
+    internal bool NeverAcceptsWrites => false;
+
     /// <summary>
     /// False on a slave, and on a master that may lack bytes which its slave confirmed: until it has copied them back,
     /// nothing may be written. A send is then answered with code 14 and the reason.

@@ -39,6 +39,8 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
 
     public IReplicatedWrites Writes => this;
 
+    bool IReplicatedWrites.NeverAcceptsWrites => true;
+
     public bool CoversDisk => false;
 
     public string? HaServerAddress => null;

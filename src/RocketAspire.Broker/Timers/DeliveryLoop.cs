@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
+using RocketAspire.Broker.Writing;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Timers;
@@ -13,7 +14,7 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     : IAsyncDisposable
 {
     /// <summary>Between two looks by a broker that doesn't deliver, and after a failure.</summary>
-    public static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest sleep, which bounds the delay when the clock jumps ahead.</summary>
     public static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
@@ -26,6 +27,9 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     private TaskCompletionSource? _nextStep;
 
     public bool IsStopping => _stop.IsCancellationRequested;
+
+    /// <summary>The time until the next step of a broker that accepts no writes now.</summary>
+    public static TimeSpan PauseAfterRefusal(MessageWriter writer) => writer.NeverAcceptsWrites ? LongestSleep : IdleInterval;
 
     public void Start()
     {

@@ -75,7 +75,7 @@ public sealed class ScheduleMessageService : IAsyncDisposable
     /// <summary>Delivers what is due in all levels, and returns the time until the next message is due.</summary>
     private TimeSpan DeliverDue()
     {
-        if (!_writer.AcceptsWrites(out _)) return DeliveryLoop.IdleInterval;
+        if (!_writer.AcceptsWrites(out _)) return DeliveryLoop.PauseAfterRefusal(_writer);
         var next = TimeSpan.MaxValue;
         for (var level = 1; level <= _levels.Max; level++)
         {

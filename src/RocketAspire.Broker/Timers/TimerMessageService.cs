@@ -126,7 +126,7 @@ public sealed class TimerMessageService : IAsyncDisposable
         {
             Volatile.Write(ref _low, -1);
             _checkpoint = null;
-            return DeliveryLoop.IdleInterval;
+            return DeliveryLoop.PauseAfterRefusal(_writer);
         }
 
         // What was delivered by others, or before the last start, is known when the queues have come to where this term begins.

@@ -31,6 +31,9 @@ public sealed class MessageWriter(
     /// <summary>Moves waiting messages on, unless their topic was deleted.</summary>
     internal DeletedTopics Deleted { get; } = new(store, time);
 
+    /// <inheritdoc cref="IReplicatedWrites.NeverAcceptsWrites"/>
+    internal bool NeverAcceptsWrites => replication.NeverAcceptsWrites;
+
     /// <summary>Whether a message may enter at all, else why not.</summary>
     public bool AcceptsWrites(out string reason)
     {

@@ -6,8 +6,8 @@ namespace RocketAspire.Store.Log;
 /// <summary>Makes the log durable. One thread syncs everything appended so far, then wakes all waiters at once.</summary>
 /// <remarks>
 /// With SYNC_FLUSH the thread runs whenever something was appended, so a single writer waits for one fdatasync, and many
-/// writers share the next one. With ASYNC_FLUSH it runs every flush interval. After a failed sync nothing is tried again:
-/// the kernel may have dropped the pages and would report the next sync as good.
+/// writers share the next one. With ASYNC_FLUSH it runs every flush interval while the log grows. After a failed sync nothing is
+/// tried again: the kernel may have dropped the pages and would report the next sync as good.
 /// </remarks>
 internal sealed class GroupCommit : IDisposable
 {
@@ -18,6 +18,9 @@ internal sealed class GroupCommit : IDisposable
     private readonly int _intervalMs;
     private readonly ZeroedRoom? _room;
     private readonly Signal _signal = new();
+
+    // With ASYNC_FLUSH the next interval begins only after this signal, so that the thread sleeps while the log is idle.
+    private readonly Signal _work = new();
     private readonly Lock _waiting = new();
     private readonly Thread _thread;
     private long _flushed;
@@ -51,7 +54,14 @@ internal sealed class GroupCommit : IDisposable
     public void Start() => _thread.Start();
 
     /// <summary>Asks for a sync soon; never blocks.</summary>
-    public void Request() => _signal.Set();
+    public void Request()
+    {
+        _signal.Set();
+        _work.Set();
+    }
+
+    /// <summary>Asks for a sync within the flush interval; never blocks.</summary>
+    public void RequestInTime() => _work.Set();
 
     public async ValueTask<bool> WaitAsync(long endOffset, TimeSpan timeout, CancellationToken ct)
     {
@@ -118,6 +128,7 @@ internal sealed class GroupCommit : IDisposable
         if (_poison is not null) return;
         _poison = cause;
         StoreLog.Poisoned(_logger, Flushed, cause);
+        RequestInTime();
     }
 
     /// <summary>After a cut, with both locks held; or at opening.</summary>
@@ -126,7 +137,7 @@ internal sealed class GroupCommit : IDisposable
     public void Dispose()
     {
         _stopping = true;
-        _signal.Set();
+        Request();
         if (_thread.IsAlive) _thread.Join();
     }
 
@@ -150,6 +161,7 @@ internal sealed class GroupCommit : IDisposable
     {
         while (!_stopping)
         {
+            if (_intervalMs != Timeout.Infinite) _work.Wait(Timeout.Infinite);
             _signal.Wait(_intervalMs, _time);
             var before = Flushed;
             if (Flush()) _room?.Synced(Flushed - before);
