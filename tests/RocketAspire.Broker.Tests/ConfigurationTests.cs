@@ -184,10 +184,15 @@ public sealed class ConfigurationTests
             File = PropertiesFile.Parse(File.ReadAllText(folder["broker.conf"])),
             FilePath = folder["broker.conf"],
         });
+        Assert.Equal("true", await ToldAsync());
         var response = await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "autoCreateTopicEnable=false\n"u8.ToArray());
         Assert.Equal((0, null), (response.Code, response.Remark));
+        Assert.Equal("false", await ToldAsync());
         Assert.Equal(ResponseCode.TopicNotExist, (await broker.SendAsync("orders", "x")).Code);
         Assert.Equal("brokerName=broker-a\nautoCreateTopicEnable=false\n", File.ReadAllText(folder["broker.conf"]));
+
+        async Task<string?> ToldAsync() =>
+            PropertiesFile.Parse((await broker.InvokeAsync(RequestCode.GetBrokerConfig)).Body.Span).Get("autoCreateTopicEnable");
     }
 
     [Theory]
