@@ -15,7 +15,7 @@ public sealed class NodeWatchTests
     public async Task A_node_that_is_started_anew_is_not_ready_because_it_was()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var watch = new NodeWatch(_node, TimeSpan.FromMinutes(1), TimeProvider.System);
+        var watch = new NodeWatch(_node, static () => TimeSpan.FromMinutes(1), TimeProvider.System);
         var probe = new ManualProbe();
         var running = watch.RunAsync(probe, stop.Token);
         await probe.AskedAsync();
@@ -41,7 +41,7 @@ public sealed class NodeWatchTests
     public async Task A_question_that_fails_unforeseen_is_told_and_asked_again()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var watch = new NodeWatch(_node, TimeSpan.FromMinutes(1), TimeProvider.System);
+        var watch = new NodeWatch(_node, static () => TimeSpan.FromMinutes(1), TimeProvider.System);
         var looks = 0;
         var probe = new ManualProbe(() => ++looks > 1 ? true : throw new InvalidOperationException("out of order"));
         var running = watch.RunAsync(probe, stop.Token);
@@ -76,7 +76,7 @@ public sealed class NodeWatchTests
     public async Task A_node_that_is_down_leads_no_group_even_if_its_last_answer_arrives_later()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var watch = new NodeWatch(_node, TimeSpan.Zero, TimeProvider.System);
+        var watch = new NodeWatch(_node, static () => TimeSpan.Zero, TimeProvider.System);
         var probe = new ManualProbe();
         var running = watch.RunAsync(probe, stop.Token);
         await probe.AskedAsync();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -20,9 +21,11 @@ internal sealed class FaultWatch(RocketMQClusterResource cluster, IServiceProvid
 
     public void Start() => HostTask.Start(services, Name, async stopping =>
     {
-        using var timer = new PeriodicTimer(Interval);
-        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+        while (true)
+        {
+            await Task.Delay(Beat.Next(Interval), stopping).ConfigureAwait(false);
             await HostTask.TryAsync(services, Name, AskAllAsync).ConfigureAwait(false);
+        }
 
         Task AskAllAsync() => Task.WhenAll(cluster.Nodes.Select(node => AskAsync(node, stopping)));
     });

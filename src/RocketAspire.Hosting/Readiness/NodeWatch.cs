@@ -5,7 +5,7 @@ namespace RocketAspire.Hosting.Readiness;
 
 /// <summary>Probes one node repeatedly, and writes each result into its <see cref="NodeState"/>. It skips a node that is down.</summary>
 /// <param name="steady">The pause between the probes of a node that is ready.</param>
-internal sealed class NodeWatch(IRocketMQNode node, TimeSpan steady, TimeProvider time)
+internal sealed class NodeWatch(IRocketMQNode node, Func<TimeSpan> steady, TimeProvider time)
 {
     /// <summary>The pause between probes while the node starts, short because applications wait for it.</summary>
     private static readonly TimeSpan Starting = TimeSpan.FromMilliseconds(20);
@@ -78,7 +78,7 @@ internal sealed class NodeWatch(IRocketMQNode node, TimeSpan steady, TimeProvide
 
     private TimeSpan PauseAfter(ProbeResult result, TimeSpan unreadyFor)
     {
-        if (result.Problem is null) return steady;
+        if (result.Problem is null) return steady();
         if (unreadyFor > UsualStartTime) return Slow;
         return result.IsReachable ? Starting : Unreachable;
     }

@@ -37,7 +37,7 @@ internal sealed class PassLoop(IServiceProvider services, string name, Func<Task
         {
             while (true)
             {
-                await _wake.WaitAsync(LongestPause, stopping).ConfigureAwait(false);
+                await _wake.WaitAsync(Beat.Next(LongestPause), stopping).ConfigureAwait(false);
                 await PassAsync(stopping).ConfigureAwait(false);
             }
         });

@@ -35,7 +35,7 @@ internal sealed class ProbeRunner(RocketMQClusterResource cluster, IServiceProvi
     private NodeWatch WatchOf(IRocketMQNode node) => _watches.GetOrAdd(node, static node =>
     {
         var steady = node.Broker?.HasElectedMaster == true ? SteadyWithElections : Steady;
-        return new(node, steady, TimeProvider.System);
+        return new(node, () => Beat.Next(steady), TimeProvider.System);
     });
 
     private async Task RunAsync(CancellationToken stopping)

@@ -5,6 +5,7 @@ using OpenTelemetry.Exporter;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
+using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Telemetry;
 
@@ -66,7 +67,7 @@ internal sealed class FailoverExporter : IDisposable
             using var exporter = new FailoverExporter(cluster, record, dashboard);
             while (true)
             {
-                Task.Delay(Interval, stopping).Wait(stopping);
+                Task.Delay(Beat.Next(Interval), stopping).Wait(stopping);
                 exporter.Export();
             }
         }
