@@ -13,7 +13,7 @@ internal static class Drain
     public static async Task RunAsync(Stage stage, int rows, int held)
     {
         var builder = await stage.CreateAsync();
-        builder.AddRocketMQOutbox<ShopDb>("rocketmq", static outbox => outbox.PollInterval = TimeSpan.FromMilliseconds(100));
+        builder.AddRocketMQOutbox<OutboxDb>("rocketmq", static outbox => outbox.PollInterval = TimeSpan.FromMilliseconds(100));
         using var host = builder.Build();
         await using var db = stage.Open();
         await host.StartAsync();
@@ -24,7 +24,7 @@ internal static class Drain
         await host.StopAsync();
     }
 
-    private static async Task<(TimeSpan Time, long PeakBytes)> DrainAsync(ShopDb db, string topic, int rows)
+    private static async Task<(TimeSpan Time, long PeakBytes)> DrainAsync(OutboxDb db, string topic, int rows)
     {
         await FillAsync(db, topic, rows, keys: 1000, areHeld: false);
         var (watch, peakBytes) = (Stopwatch.StartNew(), 0L);
@@ -39,7 +39,7 @@ internal static class Drain
     }
 
     /// <summary>Writes the rows in one statement, because a million calls of Publish would take longer than the measurement.</summary>
-    private static async Task FillAsync(ShopDb db, string topic, int rows, int keys, bool areHeld)
+    private static async Task FillAsync(OutboxDb db, string topic, int rows, int keys, bool areHeld)
     {
         // The sequence's last value is known only to this connection.
         await db.Database.OpenConnectionAsync();

@@ -13,13 +13,13 @@ internal static class Import
     public static async Task RunAsync(Stage stage, int rounds)
     {
         var builder = await stage.CreateAsync();
-        builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+        builder.AddRocketMQOutbox<OutboxDb>("rocketmq");
         // The host doesn't start, so that no relay adds to the time.
         using var host = builder.Build();
-        Measure("plain rows", static (db, id) => db.Add(new Parcel(0, id)));
-        Measure("messages", (db, id) => db.Publish(RocketMQMessage.Of(stage.Name, new OrderPlaced(id, 0))));
+        Measure("plain rows", static (db, id) => db.Add(new PlainRow(0, id)));
+        Measure("messages", (db, id) => db.Publish(RocketMQMessage.Of(stage.Name, new PlainRow(0, id))));
 
-        void Measure(string name, Action<ShopDb, int> add)
+        void Measure(string name, Action<OutboxDb, int> add)
         {
             Run(host, WarmupRounds, add);
             var before = Environment.CpuUsage.TotalTime;
@@ -28,10 +28,10 @@ internal static class Import
         }
     }
 
-    private static void Run(IHost host, int rounds, Action<ShopDb, int> add)
+    private static void Run(IHost host, int rounds, Action<OutboxDb, int> add)
     {
         using var scope = host.Services.CreateScope();
-        var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+        var db = scope.ServiceProvider.GetRequiredService<OutboxDb>();
         using var transaction = db.Database.BeginTransaction();
         for (var id = 1; id <= rounds; id++)
         {

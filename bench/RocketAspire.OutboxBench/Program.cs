@@ -1,14 +1,14 @@
 using RocketAspire.OutboxBench;
+using RocketAspire.OutboxBench.Compare;
+using RocketAspire.OutboxBench.Services;
 
 switch (args)
 {
-    case ["compare", var nameServers, var postgres, .. var names] when names.All(Contestants.Names.Contains):
-        foreach (var name in names is [] ? Contestants.Names : names)
-        {
-            await using var stage = new Stage(nameServers, postgres);
-            await Comparison.RunAsync(stage, name);
-        }
-
+    case ["compare", ..]:
+        return await CompareCommand.RunAsync(args);
+    // The child process of compare.
+    case ["instance"]:
+        await Instance.RunAsync();
         return 0;
     case ["backlog", var nameServers, var postgres, var rows, .. var rest] when int.TryParse(rows, out var ready) && ready > 0
         && int.TryParse(rest.SingleOrDefault("0"), out var held):
@@ -18,8 +18,8 @@ switch (args)
         await using (var stage = new Stage(nameServers, postgres)) await Import.RunAsync(stage, rounds);
         return 0;
     default:
-        Console.Error.WriteLine($"""
-            compare NAMESERVERS POSTGRES [{string.Join(" | ", Contestants.Names)}]...
+        Console.Error.WriteLine("""
+            compare NAMESERVERS POSTGRES RABBITMQ [--help]
             backlog NAMESERVERS POSTGRES ROWS [BLOCKED_ROWS]
             import NAMESERVERS POSTGRES ROWS
             POSTGRES is a connection string of a user who may create databases. The runs leave their topics in the cluster.

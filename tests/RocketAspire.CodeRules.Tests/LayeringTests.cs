@@ -44,7 +44,7 @@ public sealed class LayeringTests
         ["RocketAspire.Tool"] = ["RocketAspire.Operations", "RocketAspire.Local", "RocketAspire.Production", "RocketAspire.Proxy"],
         ["RocketAspire.Bench"] = ["RocketAspire.Client", "RocketAspire.Server", "RocketAspire.Local", "RocketAspire.Testing"],
         ["RocketAspire.Benchmarks"] = ["RocketAspire.Client", "RocketAspire.Store"],
-        ["RocketAspire.OutboxBench"] = ["RocketAspire.Cap", "RocketAspire.EntityFrameworkCore"],
+        ["RocketAspire.OutboxBench"] = ["RocketAspire.EntityFrameworkCore"],
         ["RocketAspire.Testing.Proxy"] = ["RocketAspire.Testing", "RocketAspire.Proxy"],
         ["RocketAspire.AppHost"] =
             ["RocketAspire.Hosting", "RocketAspire.Server", "RocketAspire.Console", "OrderApi", "OrderWorker", "OrderNotifier"],
