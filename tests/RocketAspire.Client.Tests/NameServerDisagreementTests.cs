@@ -28,7 +28,7 @@ public sealed class NameServerDisagreementTests
         await producer.SendAsync(Message, Ct);
         Assert.Equal(8, (await producer.GetQueuesAsync(ScriptedCluster.Topic, Ct)).Count);
         var fewest = 8;
-        producer.Client.Routes.Changed += () => fewest = Math.Min(fewest, producer.Client.Routes.Brokers.Count * 4);
+        producer.Client.Routes.Changed += _ => fewest = Math.Min(fewest, producer.Client.Routes.Brokers.Count * 4);
 
         // Each one is wrong in turn, so that the client meets it whichever it asks first.
         for (var wrong = 0; wrong < 3; wrong++)

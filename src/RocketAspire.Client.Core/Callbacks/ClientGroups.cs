@@ -40,6 +40,14 @@ internal sealed class ClientGroups
         Consumers = [.. _consumers.Values.Select(static consumer => consumer.Describe())],
     };
 
+    /// <summary>Describes one consumer. Brokers and proxies keep the registrations of the groups that a heartbeat omits.</summary>
+    public HeartbeatData Describe(string clientId, string consumerGroup) => new()
+    {
+        ClientId = clientId,
+        Producers = [],
+        Consumers = Consumer(consumerGroup) is { } consumer ? [consumer.Describe()] : [],
+    };
+
     private static InvalidOperationException Duplicate(string what, string group) =>
         new(
             $"this client already has a {what} of group {group}: brokers identify the members of a group by their client, so use a "

@@ -57,6 +57,7 @@ internal sealed class ConsumerSession : GroupSession
             {
                 Tails = Tails,
                 Claims = _claims,
+                IsConcernedBy = IsConcernedBy,
             };
         }
 

@@ -74,6 +74,9 @@ internal abstract class GroupSession
 
     public SubscriptionData? SubscriptionOf(string topic) => _subscriptions.GetValueOrDefault(topic);
 
+    /// <summary>Whether a change of this topic's route can change what the member reads. Null: the brokers have changed.</summary>
+    public bool IsConcernedBy(string? topic) => topic is null || _subscriptions.ContainsKey(topic);
+
     /// <summary>Joins the group.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker doesn't support a subscription's filter.</exception>
@@ -86,7 +89,7 @@ internal abstract class GroupSession
         Client.Groups.Add(Member);
         try
         {
-            await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
+            await Client.Heartbeats.AnnounceAsync(Settings.Group, cancellationToken).ConfigureAwait(false);
             await BeginAsync(cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -121,7 +124,7 @@ internal abstract class GroupSession
             if (isChange) OnSubscriptionChanged(subscription.Topic);
         }
 
-        await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(Settings.Group, cancellationToken).ConfigureAwait(false);
         foreach (var subscription in subscriptions) _ = Starts.FixAsync(subscription.Topic);
         Rebalance();
     }
@@ -131,7 +134,7 @@ internal abstract class GroupSession
     {
         if (!_subscriptions.TryRemove(topic, out _)) return false;
         OnSubscriptionChanged(topic);
-        await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(Settings.Group, cancellationToken).ConfigureAwait(false);
         Rebalance();
         return true;
     }
@@ -181,7 +184,7 @@ internal abstract class GroupSession
     public async Task ResumeMembershipAsync()
     {
         Client.Groups.Add(Member);
-        await Client.Heartbeats.AnnounceAsync(CancellationToken.None).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(Settings.Group, CancellationToken.None).ConfigureAwait(false);
         Rebalance();
     }
 

@@ -55,6 +55,9 @@ internal sealed class Rebalancer : IAsyncDisposable
     /// <summary>Null: the member never locks queues.</summary>
     public required QueueClaims? Claims { get; init; }
 
+    /// <inheritdoc cref="GroupSession.IsConcernedBy"/>
+    public required Func<string?, bool> IsConcernedBy { get; init; }
+
     public SettledTopics Settled { get; } = new();
 
     /// <inheritdoc cref="ConsumerGroupCalls.WhyMissingAsync"/>
@@ -62,7 +65,7 @@ internal sealed class Rebalancer : IAsyncDisposable
 
     public void Start()
     {
-        _client.Routes.Changed += _loop.Wake;
+        _client.Routes.Changed += OnRouteChanged;
         _client.Connection.ConnectionClosed += OnConnectionClosed;
         _loop.Start(TimeSpan.Zero);
     }
@@ -71,10 +74,15 @@ internal sealed class Rebalancer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _client.Routes.Changed -= _loop.Wake;
+        _client.Routes.Changed -= OnRouteChanged;
         _client.Connection.ConnectionClosed -= OnConnectionClosed;
         await _loop.DisposeAsync().ConfigureAwait(false);
         Settled.Cancel();
+    }
+
+    private void OnRouteChanged(string? topic)
+    {
+        if (IsConcernedBy(topic)) _loop.Wake();
     }
 
     /// <summary>
@@ -198,7 +206,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     {
         var members = await _calls.MembersAsync(queues, cancellationToken).ConfigureAwait(false);
         if (members?.Contains(_client.ClientId) == true) return members;
-        await _client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
+        await _client.Heartbeats.AnnounceAsync(_calls.Group, cancellationToken).ConfigureAwait(false);
         return await _calls.MembersAsync(queues, cancellationToken).ConfigureAwait(false);
     }
 }

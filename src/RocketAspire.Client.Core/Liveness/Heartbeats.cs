@@ -11,7 +11,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Liveness;
 
 /// <summary>
-/// Registers this client's groups at the brokers of the known routes: every 30 s, after a change of groups or routes, and immediately after
+/// Registers this client's groups at the brokers of the known routes: every 30 s, after a change of brokers, and immediately after
 /// a lost connection, because the broker then removes the client. Only consumers register at slaves, because only they read there.
 /// </summary>
 internal sealed class Heartbeats : IAsyncDisposable
@@ -28,6 +28,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly WakeableLoop _loop;
     private readonly CancellationTokenSource _disposal = new();
+    private readonly Lock _gate = new();
 
     // Brokers that didn't answer, by address, with the time of the first failure.
     private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
@@ -35,7 +36,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     // Brokers that kept their last heartbeat or a later request waiting, with the time at which it failed.
     private readonly ConcurrentDictionary<string, long> _timedOutAt = new(StringComparer.Ordinal);
 
-    // The groups that a node refused at its last heartbeat, by address.
+    // The groups that a node refused at its last heartbeat, by address. A list is replaced under _gate.
     private readonly ConcurrentDictionary<string, List<Refusal>> _refusals = new(StringComparer.Ordinal);
 
     // Masters that no route names, by the producer group that registers there.
@@ -49,7 +50,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         _clientId = clientId;
         _logger = logger;
         _loop = new WakeableLoop("sending heartbeats", SendAsync, connection.Options.Time, logger);
-        routes.Changed += _loop.Wake;
+        routes.Changed += OnRouteChanged;
         connection.ConnectionClosed += OnLost;
         connection.Watch.NodeSilent += OnLost;
         _loop.Start(connection.Options.HeartbeatInterval);
@@ -82,12 +83,16 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// Tells the brokers of a consumer's change. Those that have just timed out learn it in the background, because each group and each
     /// subscription would otherwise wait for them again.
     /// </summary>
-    public Task AnnounceAsync(CancellationToken cancellationToken)
+    public Task AnnounceAsync(string consumerGroup, CancellationToken cancellationToken)
     {
+        if (_groups.Consumer(consumerGroup) is null) return Task.CompletedTask;
         var targets = Targets().ToList();
-        if (targets.RemoveAll(HasJustTimedOut) == 0 || targets.Count == 0) return SendAsync(cancellationToken);
-        SendSoon();
-        return Task.WhenAll(targets.Select(SendToAsync)).WaitAsync(cancellationToken);
+        var hasTimeouts = targets.RemoveAll(HasJustTimedOut) > 0;
+        if (targets.Count == 0) return SendAsync(cancellationToken);
+        if (hasTimeouts) SendSoon();
+        // A node that was away has lost the other groups too.
+        return Task.WhenAll(targets.Select(address => SendToAsync(address, IsSilent(address) ? null : consumerGroup)))
+            .WaitAsync(cancellationToken);
     }
 
     /// <summary>Registers this client at these masters too, until the producer group is unregistered.</summary>
@@ -110,7 +115,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     {
         if (_groups.IsEmpty) return _connection.Options.HeartbeatInterval;
         var targets = Targets().ToList();
-        await Task.WhenAll(targets.Select(SendToAsync)).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(targets.Select(address => SendToAsync(address))).WaitAsync(cancellationToken).ConfigureAwait(false);
         foreach (var address in _silentSince.Keys.Union(_timedOutAt.Keys).Union(_refusals.Keys).Except(targets))
         {
             _silentSince.TryRemove(address, out _);
@@ -156,7 +161,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     {
         _connection.ConnectionClosed -= OnLost;
         _connection.Watch.NodeSilent -= OnLost;
-        _routes.Changed -= _loop.Wake;
+        _routes.Changed -= OnRouteChanged;
         await _loop.DisposeAsync().ConfigureAwait(false);
         await _disposal.CancelAsync().ConfigureAwait(false);
     }
@@ -199,20 +204,18 @@ internal sealed class Heartbeats : IAsyncDisposable
     }
 
     /// <summary>Callers can't cancel a heartbeat: the broker would still run it, so an unregistration must wait for its answer.</summary>
-    private async Task SendToAsync(string address)
+    /// <param name="only">The one consumer group to register; null: all groups.</param>
+    private async Task SendToAsync(string address, string? only = null)
     {
         using var running = Running.Begin(address);
         var time = _connection.Options.Time;
         var began = time.GetTimestamp();
         try
         {
-            var refusals = await RegisterAsync(address, _groups.Describe(_clientId), _disposal.Token).ConfigureAwait(false);
-            var known = _refusals.GetValueOrDefault(address) ?? [];
-            foreach (var refusal in refusals.Where(refusal => !known.Exists(refusal.IsSame)))
-                Log.HeartbeatRefused(_logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
-            foreach (var former in known.Where(former => !refusals.Exists(refusal => refusal.Group == former.Group)))
-                LivenessLog.RefusalEnded(_logger, address, former.Group);
-            _refusals[address] = refusals;
+            var groups = only is null ? _groups.Describe(_clientId) : _groups.Describe(_clientId, only);
+            NoteRefusals(address, only, await RegisterAsync(address, groups, _disposal.Token).ConfigureAwait(false));
+            // The loop must go on trying until the node has all groups.
+            if (only is not null) return;
             _connection.FailureLog.Ended(FailureLog.Reaching(address));
             _silentSince.TryRemove(address, out _);
             _timedOutAt.TryRemove(address, out _);
@@ -230,6 +233,22 @@ internal sealed class Heartbeats : IAsyncDisposable
             if (_silentSince.TryAdd(address, time.GetTimestamp())) _loop.Wake();
             Report(address, answered: false);
         }
+    }
+
+    private void NoteRefusals(string address, string? only, List<Refusal> refusals)
+    {
+        lock (_gate)
+        {
+            var known = _refusals.GetValueOrDefault(address) ?? [];
+            foreach (var refusal in refusals.Where(refusal => !known.Exists(refusal.IsSame)))
+                Log.HeartbeatRefused(_logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
+            List<Refusal> present = [.. refusals, .. known.Where(WasOmitted)];
+            foreach (var former in known.Where(former => !present.Exists(refusal => refusal.Group == former.Group)))
+                LivenessLog.RefusalEnded(_logger, address, former.Group);
+            _refusals[address] = present;
+        }
+
+        bool WasOmitted(Refusal refusal) => only is not null && (refusal.Group, refusal.IsConsumer) != (only, true);
     }
 
     /// <summary>A broker refuses a heartbeat as a whole when it refuses one of its groups. Then each group sends its own.</summary>
@@ -258,6 +277,11 @@ internal sealed class Heartbeats : IAsyncDisposable
     {
         if (_routes.Brokers.Values.Where(broker => broker.MasterAddress == address).ToList() is [var only])
             HeartbeatCompleted?.Invoke(only.BrokerName, answered);
+    }
+
+    private void OnRouteChanged(string? topic)
+    {
+        if (topic is null) _loop.Wake();
     }
 
     private void OnLost(string address)

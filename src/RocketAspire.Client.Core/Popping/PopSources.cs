@@ -43,7 +43,7 @@ internal sealed class PopSources
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await RoundAsync(cancellationToken).ConfigureAwait(false);
-        _session.Client.Routes.Changed += _loop.Wake;
+        _session.Client.Routes.Changed += OnRouteChanged;
         _loop.Start(TimeSpan.Zero);
         _comparing.Start(CompareInterval);
     }
@@ -64,11 +64,16 @@ internal sealed class PopSources
 
     public async ValueTask StopAsync()
     {
-        _session.Client.Routes.Changed -= _loop.Wake;
+        _session.Client.Routes.Changed -= OnRouteChanged;
         await _loop.DisposeAsync().ConfigureAwait(false);
         await _comparing.DisposeAsync().ConfigureAwait(false);
         _settled.Cancel();
         foreach (var source in All) source.Retire();
+    }
+
+    private void OnRouteChanged(string? topic)
+    {
+        if (_session.IsConcernedBy(topic)) _loop.Wake();
     }
 
     /// <summary>A pop passes the messages that its filter doesn't select, also for the members that subscribe to them.</summary>

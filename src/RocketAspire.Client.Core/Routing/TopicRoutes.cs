@@ -57,8 +57,8 @@ internal sealed class TopicRoutes : IAsyncDisposable
         _poll.Start(Interval);
     }
 
-    /// <summary>Raised when queues or addresses have changed.</summary>
-    public event Action? Changed;
+    /// <summary>Raised with the topic whose queues have changed. Null: brokers have changed, which concerns all topics.</summary>
+    public event Action<string?>? Changed;
 
     /// <summary>The maximum age of a route.</summary>
     public TimeSpan Interval { get; }
@@ -216,8 +216,9 @@ internal sealed class TopicRoutes : IAsyncDisposable
     {
         Volatile.Write(ref _unansweredSince, long.MinValue);
         _failures.Ended(Work);
+        var before = Brokers;
         var (changed, isIncomplete) = Apply(topic, route);
-        if (changed) Changed?.Invoke();
+        if (changed) Changed?.Invoke(isIncomplete || !IsSame(before, Brokers) ? null : topic);
         // An absent broker shortens the interval of the queries.
         if (isIncomplete) _poll.Wake();
     }
@@ -280,6 +281,9 @@ internal sealed class TopicRoutes : IAsyncDisposable
 
         Volatile.Write(ref _brokers, brokers);
     }
+
+    private static bool IsSame(IReadOnlyDictionary<string, BrokerData> a, IReadOnlyDictionary<string, BrokerData> b) =>
+        a.Count == b.Count && a.All(broker => broker.Value.Equals(b.GetValueOrDefault(broker.Key)));
 
     private static bool IsSame(TopicRouteData a, TopicRouteData b) =>
         a.OrderTopicConf == b.OrderTopicConf
