@@ -8,6 +8,7 @@ namespace RocketAspire.Client.Tests;
 /// <summary>The requests of starts, stops and outages with many groups, queues and topics.</summary>
 public sealed class ConsumerCostTests
 {
+    private const int Queues = 50;
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
@@ -39,4 +40,85 @@ public sealed class ConsumerCostTests
             foreach (var consumer in consumers) await consumer.DisposeAsync();
         }
     }
+
+    [Fact]
+    public async Task A_stop_stores_only_the_queues_that_have_changed()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
+        var broker = cluster["broker-a"];
+        await using var consumer = await CommittedAsync(cluster);
+        broker.Content.Store(7, "b", "unfinished");
+        await ReadAsync(consumer, 2, commits: false);
+        broker.Requests.Clear();
+
+        await consumer.DisposeAsync();
+
+        var visits = broker.Requests.Where(static one => one.Code is RequestCode.UpdateConsumerOffset or RequestCode.QueryConsumerOffset);
+        Assert.All(visits, static request => Assert.Equal("7", request.ExtFields["queueId"]));
+        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(broker));
+    }
+
+    [Fact]
+    public async Task A_stop_stores_the_unchanged_queues_too_after_the_broker_has_restarted()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
+        var broker = cluster["broker-a"];
+        await using var consumer = await CommittedAsync(cluster);
+        await broker.StopAsync();
+        broker.Content.LoseProgress();
+        await broker.StartAgainAsync();
+        broker.Content.Store(7, "b", "unfinished");
+        await ReadAsync(consumer, 2, commits: false);
+
+        await consumer.DisposeAsync();
+
+        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(broker));
+    }
+
+    [Fact]
+    public async Task The_periodic_save_restores_the_lost_offsets_of_idle_queues()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
+        var broker = cluster["broker-a"];
+        for (var queue = 0; queue < Queues; queue++) broker.Content.Store(queue, "a");
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), new Received().HandleAsync, Ct);
+        await Eventually.TrueAsync("the offsets", () => ProgressAt(broker).All(static offset => offset == 1));
+        broker.Requests.Clear();
+        await Eventually.TrueAsync("two more saves", () => broker.Count(RequestCode.QueryConsumerOffset) > 2 * Queues);
+
+        broker.Content.LoseProgress();
+
+        await Eventually.TrueAsync("the offsets again", () => ProgressAt(broker).All(static offset => offset == 1));
+    }
+
+    /// <summary>Returns a consumer that has read and committed one message in each queue, and that saves nothing by the clock.</summary>
+    private static async Task<RocketMQLitePullConsumer> CommittedAsync(ScriptedCluster cluster)
+    {
+        for (var queue = 0; queue < Queues; queue++) cluster["broker-a"].Content.Store(queue, "a");
+        var consumer = await RocketMQLitePullConsumer.StartAsync(
+            new()
+            {
+                NameServers = cluster.NameServers,
+                Group = "consumers",
+                Subscriptions = [ScriptedCluster.Topic],
+                RequestTimeout = Eventually.Limit,
+                AutoCommitInterval = Never,
+            },
+            Ct);
+        await ReadAsync(consumer, Queues, commits: true);
+        return consumer;
+    }
+
+    private static async Task ReadAsync(RocketMQLitePullConsumer consumer, int count, bool commits)
+    {
+        await foreach (var _ in consumer.ReadAllAsync(Ct))
+        {
+            if (--count > 0) continue;
+            if (commits) await consumer.CommitAsync(Ct);
+            return;
+        }
+    }
+
+    private static IEnumerable<long> ProgressAt(ScriptedBroker broker) =>
+        Enumerable.Range(0, Queues).Select(queue => broker.Content.Progress("consumers", queue));
 }

@@ -31,6 +31,10 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     public NodeConnection? MasterOf(string brokerName) =>
         client.Routes.MasterOf(brokerName) is { } address ? ConnectionTo((address, BrokerData.MasterId)) : null;
 
+    /// <summary>Like <see cref="MasterOf"/>, but also null while a slave may get the master's requests.</summary>
+    public NodeConnection? AnsweringMasterOf(string brokerName) => MasterOf(brokerName) is { Address: var address } master
+        && !client.Heartbeats.IsSilent(address) && !client.Heartbeats.HasJustTimedOut(address) ? master : null;
+
     /// <summary>Returns the master, or a slave in its place.</summary>
     /// <exception cref="RocketMQResponseException">No route contains a broker of this group.</exception>
     public NodeConnection ReaderOf(string brokerName) => ConnectionTo(NodeOf(brokerName) ?? throw NoNode(brokerName));

@@ -128,7 +128,8 @@ internal sealed class ConsumerSession : GroupSession
             if (_renew is not null) await _renew.DisposeAsync().ConfigureAwait(false);
             await _persist.DisposeAsync().ConfigureAwait(false);
             await Queues.EndPullsAsync(TimeSpan.FromSeconds(1), Client.SystemTime).ConfigureAwait(false);
-            foreach (var (broker, reason) in await PersistAsync(CancellationToken.None).ConfigureAwait(false))
+            var changed = Assignment.Where(queue => !Offsets.IsPersisted(queue)).ToList();
+            foreach (var (broker, reason) in await Offsets.PersistAsync(changed, CancellationToken.None).ConfigureAwait(false))
             {
                 Log.ProgressNotStored(_logger, Settings.Group, broker, reason.Message);
                 Client.Heartbeats.NoteFailure(reason);

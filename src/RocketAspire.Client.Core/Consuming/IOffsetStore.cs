@@ -15,6 +15,9 @@ internal interface IOffsetStore
     /// <summary>Returns the offset that the next pull carries to the broker; -1: none.</summary>
     long TakeForPull(MessageQueue queue) => -1;
 
+    /// <summary>The noted offset is stored, and nothing has happened since by which it could have been lost.</summary>
+    bool IsPersisted(MessageQueue queue) => false;
+
     /// <summary>Persists the noted offsets of these queues. Failures of brokers are logged and returned, not thrown.</summary>
     ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken);
 

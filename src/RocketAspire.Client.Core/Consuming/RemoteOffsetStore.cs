@@ -34,6 +34,10 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, TailWatches ta
     public long TakeForPull(MessageQueue queue) =>
         _noted.GetValueOrDefault(queue) is { IsOvertaken: false } known && known.Offset != known.Sent ? known.Sent = known.Offset : -1;
 
+    public bool IsPersisted(MessageQueue queue) =>
+        _noted.GetValueOrDefault(queue) is { IsStored: true, Confirmed: { } confirmed } known
+        && confirmed == new Confirmation(known.Offset, ContactOf(queue));
+
     public void Forget(MessageQueue queue) => _noted.TryRemove(queue, out _);
 
     public async ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
@@ -50,14 +54,20 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, TailWatches ta
             if (!_noted.TryGetValue(queue, out var known)) continue;
             try
             {
+                var contact = ContactOf(queue);
+                known.Confirmed = null;
                 var stored = yields && known.IsStored ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
                 var offset = known.Offset;
                 known.IsOvertaken = stored > offset;
                 // Brokers also answer 0 when they have stored nothing.
                 var isAhead = stored > 0 && stored >= offset && !await HasLostTailAsync(queue, cancellationToken).ConfigureAwait(false);
+                if (isAhead) Confirm(queue, known, new(offset, contact));
                 if (isAhead || _noted.GetValueOrDefault(queue) != known) continue;
+                // A pull with an older offset may arrive after this request. The next round reads what the broker has kept.
+                var mayBeSetBack = yields && known.Sent > 0 && known.Sent != offset;
                 await calls.UpdateOffsetAsync(queue, offset, cancellationToken, tail: tails.Find(queue)).ConfigureAwait(false);
                 (known.IsStored, known.Sent) = (true, offset);
+                if (!mayBeSetBack) Confirm(queue, known, new(offset, contact));
                 // The consumer has gone back meanwhile, and this request may have overtaken the one with its new progress.
                 if (_noted.GetValueOrDefault(queue) is { } later && later != known) (later.IsStored, later.Sent) = (false, -1);
             }
@@ -79,6 +89,20 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, TailWatches ta
     private async ValueTask<bool> HasLostTailAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         await tails.TryCompareAsync(queue, cancellationToken).ConfigureAwait(false) && tails.Find(queue) is { IsBeyondLoss: true };
 
+    private Contact? ContactOf(MessageQueue queue) =>
+        calls.AnsweringMasterOf(queue.BrokerName) is { } master ? new(master, tails.Find(queue)?.Interruptions ?? 0) : null;
+
+    /// <summary>When the contact has changed during the requests, another node may have answered them.</summary>
+    private void Confirm(MessageQueue queue, Progress known, Confirmation confirmation)
+    {
+        if (confirmation.Contact is { } before && before == ContactOf(queue)) known.Confirmed = confirmation;
+    }
+
+    /// <summary>It changes when a master restarts or is replaced: by its connection or, behind a proxy, by a failed request.</summary>
+    private sealed record Contact(NodeConnection Master, int Interruptions);
+
+    private sealed record Confirmation(long Offset, Contact? Contact);
+
     private sealed class Progress
     {
         public long Offset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -90,5 +114,8 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, TailWatches ta
         public bool IsStored { get; set; }
 
         public bool IsOvertaken { get; set; }
+
+        /// <summary>The master had at least this offset during that contact.</summary>
+        public Confirmation? Confirmed { get; set; }
     }
 }

@@ -64,10 +64,13 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
         lock (_gate) return _position is null || (IsNotedAt(node) && calls.Lasts(node));
     }
 
+    /// <summary>How often <see cref="Interrupted"/> was called.</summary>
+    public int Interruptions { get; private set; }
+
     /// <summary>A request has failed. Behind a proxy, that is the only sign of a broker's restart.</summary>
     public void Interrupted()
     {
-        lock (_gate) (_validAtMaster, _validAtSlave) = (null, null);
+        lock (_gate) (_validAtMaster, _validAtSlave, Interruptions) = (null, null, Interruptions + 1);
     }
 
     /// <summary>Replaces a loss, unless the consumer has found another one meanwhile.</summary>

@@ -41,6 +41,11 @@ internal sealed class BrokerContent(int queues)
         lock (_gate) return _offsets.GetValueOrDefault((group, topic, queue), -1);
     }
 
+    public void LoseProgress()
+    {
+        lock (_gate) _offsets.Clear();
+    }
+
     /// <summary>Each queue's messages, with those that retention removed.</summary>
     public List<List<MessageRecord>> All(string topic = ScriptedCluster.Topic)
     {
