@@ -256,7 +256,7 @@ internal sealed class QueueFetcher(
     /// </summary>
     private async ValueTask FollowAsync(CancellationToken cancellationToken)
     {
-        await client.Routes.RefreshAsync(_name.Topic, cancellationToken).ConfigureAwait(false);
+        await client.Routes.RefreshBrokersAsync(_name.Topic, cancellationToken).ConfigureAwait(false);
         if (client.Routes.ReaderOf(_name.BrokerName, _brokerId, _avoided)?.Address == _reading)
             await Task.Delay(RedirectDelay, client.Time, cancellationToken).ConfigureAwait(false);
     }
@@ -319,7 +319,8 @@ internal sealed class QueueFetcher(
             {
                 client.Heartbeats.SendSoon();
             }
-            await client.Routes.RefreshAsync(_name.Topic, stop).ConfigureAwait(false);
+            if (Failures.IsTransient(failure)) await client.Routes.RefreshBrokersAsync(_name.Topic, stop).ConfigureAwait(false);
+            else await client.Routes.RefreshAsync(_name.Topic, stop).ConfigureAwait(false);
             // The first attempt at another broker of the group starts without a delay.
             if (
                 first

@@ -11,9 +11,15 @@ namespace RocketAspire.Client.Routing;
 /// broker is absent. When no name server knows a topic any more, its last route stays in use for an hour, because its brokers may be absent
 /// only briefly.
 /// </summary>
+/// <remarks>
+/// A broker comes and goes with all its topics. So between the regular rounds, a few topics in turn stand for all with the same nodes.
+/// </remarks>
 internal sealed class TopicRoutes : IAsyncDisposable
 {
     private const string Work = "querying routes";
+
+    // So many topics are queried within MinRefresh to learn about their brokers.
+    private const int Samples = 4;
 
     // Limits the queries during many simultaneous failures.
     private static readonly TimeSpan MinRefresh = TimeSpan.FromMilliseconds(200);
@@ -28,6 +34,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly WakeableLoop _poll;
     private readonly FailureLog _failures;
+    private readonly QueryAllowance _afterFailures;
 
     // By topic, the groups that the next route is compared with. Used under _gate.
     private readonly Dictionary<string, IReadOnlyList<KeyedGroup>> _expected = new(StringComparer.Ordinal);
@@ -36,9 +43,13 @@ internal sealed class TopicRoutes : IAsyncDisposable
     private Dictionary<string, BrokerData> _brokers = new(StringComparer.Ordinal);
     private long _sequence;
 
-    // 1: the next round queries all topics, not only those with an absent broker.
-    private int _queryAll;
+    // 1: the next round looks at all brokers, not only at the absent ones.
+    private int _isBrokerInDoubt;
+
+    // Only the loop accesses these.
     private long _allQueriedAt;
+    private long? _sampledAt;
+    private bool _lacksAnswers;
 
     // Since when no name server answers; long.MinValue: one does.
     private long _unansweredSince = long.MinValue;
@@ -48,6 +59,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
         _cache = new RouteCache(connection);
         _time = connection.Options.Time;
         _failures = connection.FailureLog;
+        _afterFailures = new QueryAllowance(Samples, MinRefresh, _time);
         _cache.Answered += Learn;
         _cache.Unanswered += OnUnanswered;
         _creator = new TopicCreator(connection, _cache);
@@ -122,15 +134,23 @@ internal sealed class TopicRoutes : IAsyncDisposable
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
     public async ValueTask<RoutedQueues?> RefreshAsync(string topic, CancellationToken cancellationToken)
     {
-        if (_topics.TryGetValue(topic, out var known) && _time.GetElapsedTime(known.AskedAt) < MinRefresh) return known.Queues;
-        await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
-        return _topics.TryGetValue(topic, out known) ? known.Queues : null;
+        if (!IsFresh(topic)) await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
+        return Find(topic);
     }
 
-    /// <summary>Queries all topics soon, because a broker has appeared or disappeared.</summary>
+    /// <summary>A broker of the topic has failed. Queries the route now or, when many topics fail together, soon.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
+    public async ValueTask RefreshBrokersAsync(string topic, CancellationToken cancellationToken)
+    {
+        if (IsFresh(topic)) return;
+        if (_afterFailures.TryTake()) await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
+        else RefreshSoon();
+    }
+
+    /// <summary>Finds out soon whether a broker has appeared or disappeared.</summary>
     public void RefreshSoon()
     {
-        Volatile.Write(ref _queryAll, 1);
+        Volatile.Write(ref _isBrokerInDoubt, 1);
         _poll.Wake();
     }
 
@@ -165,6 +185,8 @@ internal sealed class TopicRoutes : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _poll.DisposeAsync();
 
+    private bool IsFresh(string topic) => _topics.TryGetValue(topic, out var known) && _time.GetElapsedTime(known.AskedAt) < MinRefresh;
+
     private async ValueTask<RoutedQueues> CreateAsync(string topic, int queuesPerBroker, CancellationToken cancellationToken)
     {
         // The broker that receives the message reports why the topic wasn't created.
@@ -179,31 +201,49 @@ internal sealed class TopicRoutes : IAsyncDisposable
 
     private async Task<TimeSpan> PollAsync(CancellationToken cancellationToken)
     {
+        // The failures of many topics would wake the loop without a pause.
+        if (_sampledAt is { } at && MinRefresh - _time.GetElapsedTime(at) is { Ticks: > 0 } rest)
+            await Task.Delay(rest, _time, cancellationToken).ConfigureAwait(false);
+        var isBrokerInDoubt = Interlocked.Exchange(ref _isBrokerInDoubt, 0) == 1;
         // The loop may wake slightly before the interval ends.
-        var all = Interlocked.Exchange(ref _queryAll, 0) == 1 || _time.GetElapsedTime(_allQueriedAt) >= Interval * 0.75;
+        var all = _lacksAnswers || _time.GetElapsedTime(_allQueriedAt) >= Interval * 0.75;
         if (all) _allQueriedAt = _time.GetTimestamp();
-        foreach (var (topic, known) in _topics)
+        var due = _topics.Where(topic => all || isBrokerInDoubt || topic.Value.NextQueryDelay(_time, Interval) != Interval);
+        foreach (var alike in due.OrderBy(static topic => topic.Value.AskedAt).GroupBy(static topic => topic.Value.Nodes))
+            await QueryAsync(alike.Key, [.. alike.Select(static topic => topic.Key)], all, cancellationToken).ConfigureAwait(false);
+
+        var since = Volatile.Read(ref _unansweredSince);
+        _lacksAnswers = since != long.MinValue;
+        if (_lacksAnswers) return AbsentBrokerGroups.RetryDelay(_time.GetElapsedTime(since), Interval);
+        var untilAll = all ? Interval : TimeSpan.FromTicks(Math.Max(0, (Interval - _time.GetElapsedTime(_allQueriedAt)).Ticks));
+        return _topics.Values.Select(known => known.NextQueryDelay(_time, Interval)).Append(untilAll).Min();
+    }
+
+    /// <summary>Queries the first few of the topics that have these nodes, and the others only when one of them shows a change.</summary>
+    private async Task QueryAsync(RouteNodes nodes, List<string> topics, bool all, CancellationToken cancellationToken)
+    {
+        foreach (var (index, topic) in topics.Index())
         {
-            if (!all && known.NextQueryDelay(_time, Interval) == Interval) continue;
+            if (index == Samples && !all)
+            {
+                _sampledAt = _time.GetTimestamp();
+                return;
+            }
+
+            var work = $"querying the route of {topic}";
             try
             {
-                await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
-                _failures.Ended($"querying the route of {topic}");
+                if (IsKnown(topic)) await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
+                _failures.Ended(work);
             }
             catch (RocketMQException e)
             {
                 // The last known route stays in use until the next round.
-                _failures.Failed($"querying the route of {topic}", e);
+                _failures.Failed(work, e);
             }
-        }
 
-        if (Volatile.Read(ref _unansweredSince) is not long.MinValue and var since)
-        {
-            Volatile.Write(ref _queryAll, 1);
-            return AbsentBrokerGroups.RetryDelay(_time.GetElapsedTime(since), Interval);
+            all |= _topics.GetValueOrDefault(topic)?.Nodes != nodes;
         }
-
-        return _topics.Values.Select(known => known.NextQueryDelay(_time, Interval)).DefaultIfEmpty(Interval).Min();
     }
 
     private void OnUnanswered(Exception error)
@@ -296,6 +336,8 @@ internal sealed class TopicRoutes : IAsyncDisposable
     {
         /// <summary>When the name servers lost the topic; null: they know it.</summary>
         public long? GoneSince { get; init; }
+
+        public RouteNodes Nodes => new(Queues.Route.BrokerDatas, Absent, GoneSince is not null);
 
         public TimeSpan NextQueryDelay(TimeProvider time, TimeSpan most) =>
             GoneSince is { } since ? AbsentBrokerGroups.RetryDelay(time.GetElapsedTime(since), most) : Absent.NextQueryDelay(time, most);

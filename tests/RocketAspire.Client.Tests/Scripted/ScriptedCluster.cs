@@ -74,7 +74,7 @@ internal sealed class ScriptedCluster : IAsyncDisposable
         foreach (var server in _nameServers) await server.DisposeAsync();
     }
 
-    private TopicRouteData? Route(string topic)
+    public TopicRouteData? Route(string topic)
     {
         var brokers = _brokers.Values.Where(broker => !Hidden.ContainsKey(broker.Name) && broker.QueuesOf(topic) > 0).ToList();
         if (brokers.Count == 0) return null;
