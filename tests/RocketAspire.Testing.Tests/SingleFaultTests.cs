@@ -85,6 +85,20 @@ public sealed class SingleFaultTests
         Assert.Equal((true, expected), (fault.HasFired, string.Join(' ', _received)));
     }
 
+    [Fact]
+    public async Task A_redelivery_loses_only_its_own_acknowledgement_of_a_batch()
+    {
+        await using var server = await ServerAsync();
+        string[] texts = [.. Enumerable.Range(0, 60).Select(static i => $"{i}")];
+        server.AddFault(RocketMQFaults.Redelivery, "orders", static message => Text(message) == "40");
+        await SendAsync(server, texts);
+
+        await using var consumer = await AnswerAsync(Consumer(server, "orders", "workers") with { Pop = true }, Note);
+
+        Assert.Empty(await server.RunRetriesAsync("orders", "workers", cancellationToken: Ct));
+        Assert.Equal(texts.Append("40").Order(), _received.Order());
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -94,6 +94,9 @@ internal sealed class PopLease
 
     private string Topic => IsMoved ? Message.WireTopic : Source.Topic;
 
+    /// <summary>A batch passes over a queue that the topic has lost, where a single acknowledgement reports it.</summary>
+    private bool MayJoinBatch => !IsInOrder && !Source.IsOfRetries && Source.Queues.Contains(Message.Queue);
+
     /// <summary>A request for the message is under way.</summary>
     public bool IsBusy => _turn.CurrentCount == 0;
 
@@ -105,7 +108,8 @@ internal sealed class PopLease
     public Task AcknowledgeAsync(Func<ValueTask>? first = null, Func<bool>? hasTime = null) => InTurnAsync(async () =>
     {
         if (first is not null) await first().ConfigureAwait(false);
-        await AskAsync(RequestCode.AckMessage, _handle.ToAcknowledgement(Topic, _group).ToExtFields(), hasTime).ConfigureAwait(false);
+        var fields = _handle.ToAcknowledgement(Topic, _group).ToExtFields();
+        await AskAsync(RequestCode.AckMessage, fields, hasTime, MayJoinBatch).ConfigureAwait(false);
         _isSettled = true;
     });
 
@@ -190,17 +194,19 @@ internal sealed class PopLease
     }
 
     /// <summary>Asks the master of the message's broker group, and its successor when it fails.</summary>
-    private async Task<RemotingCommand> AskAsync(int code, ExtFields fields, Func<bool>? hasTime = null)
+    /// <param name="joinsBatch">The first attempt may be a part of a batch of acknowledgements.</param>
+    private async Task<RemotingCommand> AskAsync(int code, ExtFields fields, Func<bool>? hasTime = null, bool joinsBatch = false)
     {
         var (broker, started) = (Source.BrokerName, _client.Time.GetTimestamp());
         var timeout = _client.Connection.Options.RequestTimeout + (hasTime is null ? TimeSpan.Zero : BrokerQueueTime);
         fields.For(broker);
-        while (true)
+        for (; ; joinsBatch = false)
         {
             try
             {
                 var address = _client.Routes.MasterOf(broker) ?? throw new RocketMQBrokerNotFoundException(broker);
-                var answer = await _client.Connection.AskAsync(address, Session.Request(code, fields), CancellationToken.None, timeout)
+                var answer = joinsBatch ? await Source.Batches.TrySendAsync(address, _handle.Receipt, timeout).ConfigureAwait(false) : null;
+                answer ??= await _client.Connection.AskAsync(address, Session.Request(code, fields), CancellationToken.None, timeout)
                     .ConfigureAwait(false);
                 if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
                 Source.NoteSettlement(Message.Queue, null);

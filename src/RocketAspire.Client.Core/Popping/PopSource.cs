@@ -57,6 +57,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
     public string BrokerName => brokerName;
 
+    public AcknowledgementBatches Batches { get; } = new(session, topic, brokerName);
+
     /// <summary>
     /// A retry topic is always popped in order, which writes no checkpoints. Apache's broker takes the name in a checkpoint for
     /// <c>%RETRY%GROUP_TOPIC</c>: at any other retry topic it fails for ever, and then returns no group's expired messages.
@@ -314,6 +316,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 ? PopAnswer.Read(answer, brokerName, ask.IsOrdered, out var problem)
                 : PopAnswer.ReadLite(answer, brokerName, out problem))
             ?? throw new RocketMQResponseException(address, request.Code, ResponseCode.SystemError, problem);
+        Batches.Learn(address, answer);
         HasMore = popped.Count > 0 && (Backlog > 0 || session.Lite is not null);
         CountsLiteGiveBacks = session.Lite is not null && ApacheRelease.OfHeader(answer.Version)?.HasLiteTopics == true;
         session.Counters.Pulled(topic, popped.Count - ask.Repeated, took);

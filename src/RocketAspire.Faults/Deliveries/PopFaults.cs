@@ -77,28 +77,29 @@ internal sealed class PopFaults(IDeliveryPlan plan)
         return CopyOf(copy.Answer, request);
     }
 
-    /// <summary>Whether this acknowledgement, or this batch of them, is lost.</summary>
+    /// <summary>Whether the whole request is lost. From a batch, it removes the acknowledgements that are lost.</summary>
     public bool Loses(string broker, RemotingCommand request)
     {
         if (_marks.IsEmpty) return false;
-        var isLost = false;
-        foreach (var (group, topic, queueId, offset) in Acknowledged(request))
+        if (request is { Code: RequestCode.AckMessage, ExtFields: var fields })
         {
-            if (!_marks.TryRemove((broker, group, PopTopics.Normal(topic, group), queueId, offset), out var delivery)) continue;
-            plan.Fired(DeliveryFault.Redelivery, delivery, $"the acknowledgement of group {group} is lost");
-            isLost = true;
+            var (queueId, offset) = (fields.GetInt32("queueId", -1), fields.GetInt64("offset", -1));
+            return Loses(broker, fields["consumerGroup"] ?? "", fields["topic"] ?? "", queueId, offset);
         }
 
-        return isLost;
+        var body = BatchAckBody.Decode(request.Body.Span);
+        var rest = body.Acks
+            .Select(ack => ack with { Offsets = [.. ack.Offsets.Where(at => !Loses(broker, ack.Group, ack.Topic, ack.QueueId, at))] })
+            .Where(static ack => ack.Offsets.Count > 0).ToList();
+        request.Body = (body with { Acks = rest }).Encode();
+        return rest.Count == 0;
     }
 
-    private static IEnumerable<(string Group, string Topic, int QueueId, long Offset)> Acknowledged(RemotingCommand request)
+    private bool Loses(string broker, string group, string topic, int queueId, long offset)
     {
-        var fields = request.ExtFields;
-        return request.Code == RequestCode.BatchAckMessage
-            ? BatchAckBody.Decode(request.Body.Span).Acks
-                .SelectMany(static ack => ack.Offsets.Select(offset => (ack.Group, ack.Topic, ack.QueueId, offset)))
-            : [(fields["consumerGroup"] ?? "", fields["topic"] ?? "", fields.GetInt32("queueId", -1), fields.GetInt64("offset", -1))];
+        if (!_marks.TryRemove((broker, group, PopTopics.Normal(topic, group), queueId, offset), out var delivery)) return false;
+        plan.Fired(DeliveryFault.Redelivery, delivery, $"the acknowledgement of group {group} is lost");
+        return true;
     }
 
     private static (string, string?, string?, string?) KeyOf(string broker, RemotingCommand pop) =>

@@ -47,6 +47,9 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
 
     public bool HasTextOperators => this >= FirstWithTextOperators;
 
+    /// <summary>Whether its brokers acknowledge several popped messages with one request.</summary>
+    public bool HasBatchAcks => this >= new ApacheRelease(5, 1, 3);
+
     public bool HasUsers => this >= FirstWithUsers;
 
     public bool HasAclFiles => this < FirstWithoutAclFiles;
