@@ -1,8 +1,5 @@
-using RocketAspire.Client;
-using RocketAspire.Operations.Pops;
 using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
@@ -13,9 +10,6 @@ namespace RocketAspire.Operations;
 internal static class DeadLetterOps
 {
     private const int Batch = 32;
-
-    /// <summary>So many requests for a popping group wait for one confirmation.</summary>
-    private const int MostOpen = 1000;
 
     /// <summary>A count looks for the copies of so many letters at most, and takes the others for not resent.</summary>
     private const int MostSearched = 200;
@@ -36,7 +30,7 @@ internal static class DeadLetterOps
             else if (!isChecked)
             {
                 isChecked = true;
-                await TryAsync(call, letter, () => MessageOps.ResendAsync(call, letter, toTopic ? null : group)).ConfigureAwait(false);
+                await CheckAsync(call, letter, toTopic ? null : group).ConfigureAwait(false);
             }
         }
 
@@ -99,110 +93,28 @@ internal static class DeadLetterOps
         OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null, Action<StoredMessage, bool>? afterEach = null,
         Func<StoredMessage, bool?>? wasResent = null)
     {
-        var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
-        var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call, queues.Sum(static one => one.End - one.Next)));
-        var done = queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
-        var (marked, gaps, isUnconfirmed) = (done.ToDictionary(), new HashSet<(string, int)>(), false);
-        List<StoredMessage> sent = [];
-        try
-        {
-            await foreach (var (master, record) in OldestFirstAsync(call, group, queues).ConfigureAwait(false))
-            {
-                if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
-                var (letter, queue) = (new StoredMessage(record), (master, record.QueueId));
-                var known = wasResent is null ? false : wasResent(letter);
-                if (known == false && !await copies.HasAsync(letter).ConfigureAwait(false))
-                {
-                    var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival, copies.Routes))
-                        .ConfigureAwait(false);
-                    (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
-                    if (isSent) sent.Add(letter);
-                    else gaps.Add(queue);
-                    if (revival.OpenCount == 0) ReportSent();
-                }
-                else
-                {
-                    afterEach?.Invoke(letter, false);
-                    if (known is null || await copies.MayBeUnconfirmedAsync().ConfigureAwait(false)) gaps.Add(queue);
-                }
-
-                // The offset stays before a letter that is left out or whose copy may get lost, so that a later call finds it again.
-                if (!gaps.Contains(queue)) done[queue] = record.QueueOffset + 1;
-                // After a kill, only the index shows the copies that the offset doesn't cover.
-                var mostUnmarked = await copies.IsBlindAsync().ConfigureAwait(false) ? 1 : Batch;
-                var isDue = done.Values.Sum() - marked.Values.Sum() >= mostUnmarked;
-                if (revival.OpenCount >= MostOpen || (revival.OpenCount == 0 && isDue)) await MarkAsync().ConfigureAwait(false);
-            }
-        }
-        catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
-        {
-            // Unconfirmed letters stay unmarked, so that the next call repeats them.
-            isUnconfirmed = true;
-            throw;
-        }
-        finally
-        {
-            if (!isUnconfirmed) await MarkAsync().ConfigureAwait(false);
-        }
-
-        if (leftOut > 0 && resent > 0 && await copies.IsBlindAsync().ConfigureAwait(false))
-            call.Note("the brokers' index can't be searched, so the next resend repeats the letters behind one that is left out");
-        return (resent, leftOut);
-
-        // A group that pops has a letter only when its broker has confirmed the request.
-        void ReportSent()
-        {
-            sent.ForEach(letter => afterEach?.Invoke(letter, true));
-            sent.Clear();
-        }
-
-        async Task MarkAsync()
-        {
-            await revival.ConfirmAsync().ConfigureAwait(false);
-            ReportSent();
-            // A master that fails must not keep the others from their marks.
-            await Task.WhenAll(done.Except(marked).Select(one => call.Admin.Groups
-                .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, call.Token))).ConfigureAwait(false);
-            marked = done.ToDictionary();
-        }
+        var run = new DeadLetterRun(call, group, inbox, queues) { BeforeEach = beforeEach, AfterEach = afterEach, WasResent = wasResent };
+        return await run.RunAsync(OldestFirstAsync(call, group, queues)).ConfigureAwait(false);
     }
+
+    public static void NoteLeftOut(OperationContext call, StoredMessage letter, Exception reason) =>
+        call.Note($"dead letter {letter.Id} is left out: {reason.Message}");
 
     private static IAsyncEnumerable<ExportedRecord> OldestFirstAsync(OperationContext call, string group, List<LetterQueue> queues) =>
         QueueMerge.ReadAsync(queues.Select(queue => (queue.Master, ReadAsync(call, group, queue).Select(static one => one.Record))));
 
-    /// <summary>Returns false for a refusal that concerns only this letter, so that it doesn't block the later ones for good.</summary>
-    private static async Task<bool> TryAsync(OperationContext call, StoredMessage letter, Func<Task> send)
+    private static async Task CheckAsync(OperationContext call, StoredMessage letter, string? group)
     {
         try
         {
-            await send().ConfigureAwait(false);
-            return true;
+            await MessageOps.ResendAsync(call, letter, group).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal }
-            or OperationException { Refusal: Refusals.DamagedBody or Refusals.NoOriginal }
-            || (e is OperationException { Refusal: Refusals.NoTopic } missing && missing.Values[0] == letter.OriginalTopic))
+        catch (Exception e) when (DeadLetterSends.ConcernsOnly(letter, e))
         {
-            call.Note($"dead letter {letter.Id} is left out: {e.Message}");
-            return false;
+            NoteLeftOut(call, letter, e);
         }
-    }
-
-    /// <param name="inbox">Null: the copy goes to the original topic.</param>
-    private static async Task SendAsync(
-        OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival, RecentRoutes routes)
-    {
-        if (inbox is not null && await inbox.PopsAsync(letter).ConfigureAwait(false))
-        {
-            await revival.RequestAsync(await revival.FindAsync(letter).ConfigureAwait(false)).ConfigureAwait(false);
-            return;
-        }
-
-        var send = inbox is null
-            ? (await MessageOps.SendCopyAsync(call, letter, letter.OriginalTopic, isFirst: true, routes).ConfigureAwait(false)).ApplyAsync
-            : await inbox.PlanCopyAsync(letter, isFirst: true, routes).ConfigureAwait(false);
-        await send().ConfigureAwait(false);
     }
 
     /// <summary>A copy that fails again becomes a new dead letter, so reading ends where the queue ended before.</summary>

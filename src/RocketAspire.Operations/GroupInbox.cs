@@ -15,6 +15,7 @@ internal sealed class GroupInbox
     private readonly ConsumerConnections? _clients;
     private readonly Dictionary<string, bool?> _popsByTopic = [];
     private bool? _becomesDeadLetter;
+    private bool? _hasOrderlyClient;
 
     private GroupInbox(OperationContext call, GroupSummary group, ConsumerConnections? clients) =>
         (_call, _group, _clients) = (call, group, clients);
@@ -64,6 +65,10 @@ internal sealed class GroupInbox
         };
     }
 
+    /// <summary>Whether the group is declared as ordered, or a connected client consumes in order.</summary>
+    public async Task<bool> IsOrderedAsync() =>
+        _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) || await HasOrderlyClientAsync().ConfigureAwait(false);
+
     /// <summary>Whether the group's clients pop the message's topic.</summary>
     /// <exception cref="OperationException">Nothing shows it, or the clients read no retry topic.</exception>
     public async Task<bool> PopsAsync(StoredMessage message)
@@ -93,9 +98,12 @@ internal sealed class GroupInbox
     {
         var master = (await Lookup.MastersAsync(_call, []).ConfigureAwait(false))[0];
         return (await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false)).Is50
-            ? await ClientSettingAsync("PROP_CONSUMEORDERLY").ConfigureAwait(false) == "true"
+            ? await HasOrderlyClientAsync().ConfigureAwait(false)
             : _group.Configs.Values.Any(static one => one.RetryMaxTimes == 0);
     }
+
+    private async Task<bool> HasOrderlyClientAsync() =>
+        _hasOrderlyClient ??= await ClientSettingAsync("PROP_CONSUMEORDERLY").ConfigureAwait(false) == "true";
 
     private async Task<bool?> ReadPopsAsync(string topic)
     {

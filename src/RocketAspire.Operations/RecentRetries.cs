@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Operations.Reading;
@@ -15,26 +16,29 @@ internal sealed class RecentRetries(OperationContext call, string master, string
     private static readonly TimeSpan Age = TimeSpan.FromSeconds(1);
 
     private readonly BrokerReader _reader = new(call, master);
-    private readonly Dictionary<string, long> _lastStoredMs = [];
+    private readonly ConcurrentDictionary<string, long> _lastStoredMs = [];
     private readonly Dictionary<int, long> _next = [];
-    private long? _readAt;
+    private readonly Lock _gate = new();
+    private Task<bool>? _reading;
+    private long _readAt;
     private long _count;
-    private bool _isComplete = true;
 
     /// <summary>False only when the topic has certainly stored no message with this id or mark after that time.</summary>
     public async Task<bool> MayHaveAsync(string id, long afterMs)
     {
-        var isFresh = _readAt is { } readAt && Stopwatch.GetElapsedTime(readAt) < Age;
-        if (_isComplete && !isFresh)
-        {
-            // It stays false when the reading throws.
-            _isComplete = false;
-            _isComplete = await TryReadAsync().ConfigureAwait(false);
-            _readAt = Stopwatch.GetTimestamp();
-        }
-
-        var coversTime = _isComplete && afterMs >= since.ToUnixTimeMilliseconds();
+        var coversTime = await ReadingAsync().ConfigureAwait(false) && afterMs >= since.ToUnixTimeMilliseconds();
         return !coversTime || _lastStoredMs.GetValueOrDefault(id) > afterMs;
+    }
+
+    /// <summary>Concurrent callers share a reading. After one that is incomplete or has failed, no other follows.</summary>
+    private Task<bool> ReadingAsync()
+    {
+        lock (_gate)
+        {
+            if (_reading is { IsFaulted: true }) return Task.FromResult(false);
+            var isOld = _reading is { IsCompletedSuccessfully: true, Result: true } && Stopwatch.GetElapsedTime(_readAt) >= Age;
+            return _reading is null || isOld ? _reading = TryReadAsync() : _reading;
+        }
     }
 
     private async Task<bool> TryReadAsync()
@@ -45,6 +49,7 @@ internal sealed class RecentRetries(OperationContext call, string master, string
             if (queues is null) return false;
             foreach (var queue in queues)
                 if (!await TryReadAsync(queue).ConfigureAwait(false)) return false;
+            _readAt = Stopwatch.GetTimestamp();
             return true;
         }
         catch (RocketMQResponseException)

@@ -12,7 +12,7 @@ internal sealed class RecentRoutes(OperationContext call)
     /// <summary>As long as clients keep a route.</summary>
     private static readonly TimeSpan AwayTime = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<string, (TopicRouteData Route, long ReadAt)> _routes = [];
+    private readonly ConcurrentDictionary<string, (TopicRouteData Route, long ReadAt)> _routes = [];
     private readonly ConcurrentDictionary<string, long> _awaySince = [];
 
     /// <exception cref="OperationException">The topic doesn't exist.</exception>

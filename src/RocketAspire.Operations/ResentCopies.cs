@@ -55,6 +55,20 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
         return message.Received.Property(SystemProperties.ResentLetter) is { } mark ? [message.Id, mark] : [message.Id];
     }
 
+    /// <summary>Searches for the copies of all these letters at once, and returns the letters that have one.</summary>
+    public async Task<List<StoredMessage>> WithCopiesAsync(List<StoredMessage> some)
+    {
+        // Then the searches begin one after the other, and only read the masters.
+        foreach (var letter in some)
+        {
+            await MastersAsync(letter.OriginalTopic).ConfigureAwait(false);
+            if (letter.DeadLetterGroup is { } group) await MastersAsync(TopicNames.Retry(group)).ConfigureAwait(false);
+        }
+
+        var found = await Task.WhenAll(some.Select(HasAsync)).ConfigureAwait(false);
+        return [.. some.Where((_, index) => found[index])];
+    }
+
     /// <summary>Whether the letter's group has received it again. False also when the brokers don't tell.</summary>
     public async Task<bool> HasAsync(StoredMessage letter)
     {
