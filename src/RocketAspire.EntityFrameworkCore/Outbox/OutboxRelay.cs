@@ -16,6 +16,9 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     // Limits how often the commits of a busy instance make it ask for the lease of another one.
     private static readonly TimeSpan LeasePause = TimeSpan.FromMilliseconds(20);
 
+    // The rows of other instances wait meanwhile.
+    private static readonly TimeSpan LongestCommitWait = TimeSpan.FromMilliseconds(2);
+
     // At a stop, running sends get this time, and the statements that record them get as much again.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
 
@@ -96,11 +99,13 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     private async Task WorkOrWaitAsync(CancellationToken stopping)
     {
         if (target.UsesTables) await target.Database.MarkOnceAsync(stopping).ConfigureAwait(false);
-        if (await FindWorkAsync(stopping).ConfigureAwait(false))
+        var news = target.Signal.Take();
+        if (news != RelayNews.None || await FindWorkAsync(stopping).ConfigureAwait(false))
         {
             var hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
             if (hasLease)
             {
+                if (news == RelayNews.Committing) await AwaitCommitAsync(stopping).ConfigureAwait(false);
                 var last = await RunRoundsAsync(stopping).ConfigureAwait(false);
                 // Another instance may reach the cluster.
                 if (last == Round.ClusterDown) await PauseAsync(target.Settings.PollInterval, stopping).ConfigureAwait(false);
@@ -108,16 +113,22 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
             }
 
             await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
-            await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
+            // The holder may leave before the commit ends, so that end must find this relay awake.
+            if (news != RelayNews.Committing) await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
         }
 
         await target.Signal.WaitAsync(target.Settings.PollInterval, target.Time, stopping).ConfigureAwait(false);
     }
 
+    /// <summary>That commit began before the one of the lease, so it has usually ended.</summary>
+    private async Task AwaitCommitAsync(CancellationToken stopping)
+    {
+        await target.Signal.WaitAsync(LongestCommitWait, target.Time, stopping).ConfigureAwait(false);
+        target.Signal.Take();
+    }
+
     private async Task<bool> FindWorkAsync(CancellationToken stopping)
     {
-        var isSignalled = target.Signal.Take();
-        if (isSignalled) return true;
         await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
         var first = await target.Store.PeekAsync(stopping).ConfigureAwait(false);
         if (first is null)
@@ -141,7 +152,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
                 var round = await RunRoundAsync(stopping).ConfigureAwait(false);
                 if (round == Round.ClusterDown || stopping.IsCancellationRequested) return round;
                 await _unassigned.AdoptAsync(_statements.Token).ConfigureAwait(false);
-                var isSignalled = target.Signal.Take();
+                var isSignalled = target.Signal.Take() == RelayNews.Work;
                 if (round == Round.Done && !isSignalled) return round;
                 var hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
                 if (!hasLease) return round;

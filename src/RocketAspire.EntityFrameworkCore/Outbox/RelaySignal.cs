@@ -1,23 +1,40 @@
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
+/// <summary>What has happened since the relay last asked. A later value covers the earlier ones.</summary>
+internal enum RelayNews
+{
+    None,
+
+    /// <summary>A commit of messages has begun, so the relay can take its lease meanwhile.</summary>
+    Committing,
+    Work,
+}
+
 /// <summary>Tells the relay of this process about new work. It only saves time: the relay also polls.</summary>
 internal sealed class RelaySignal
 {
-    private volatile TaskCompletionSource _set = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
+    private volatile TaskCompletionSource _raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private RelayNews _news;
     private int _isForHeldRows;
 
     public void Set(bool forHeldRows = false)
     {
         if (forHeldRows) Volatile.Write(ref _isForHeldRows, 1);
-        _set.TrySetResult();
+        Raise(RelayNews.Work);
     }
 
-    /// <summary>Returns whether the signal was set. The relay reads the table afterwards, so it misses no signal in between.</summary>
-    public bool Take()
+    public void AnnounceCommit() => Raise(RelayNews.Committing);
+
+    /// <summary>The relay reads the table afterwards, so it misses no signal in between.</summary>
+    public RelayNews Take()
     {
-        if (!_set.Task.IsCompleted) return false;
-        _set = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        return true;
+        lock (_gate)
+        {
+            var news = _news;
+            if (news != RelayNews.None) (_news, _raised) = (RelayNews.None, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            return news;
+        }
     }
 
     /// <summary>Returns whether an operator has retried or discarded a message.</summary>
@@ -25,5 +42,14 @@ internal sealed class RelaySignal
 
     /// <summary>Ends without an exception, also after the timeout or a cancellation.</summary>
     public async Task WaitAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken) =>
-        await _set.Task.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _raised.Task.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private void Raise(RelayNews news)
+    {
+        lock (_gate)
+        {
+            if (news > _news) _news = news;
+            _raised.TrySetResult();
+        }
+    }
 }

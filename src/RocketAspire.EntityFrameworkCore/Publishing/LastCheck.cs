@@ -40,13 +40,20 @@ internal sealed class LastCheck : SaveChangesInterceptor, IDbTransactionIntercep
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        Save(WatchedContext.Find(eventData.Context)?.SavesBeforeCommit());
+        var watched = WatchedContext.Find(eventData.Context);
+        Save(watched?.SavesBeforeCommit());
+        watched?.AnnounceCommit();
         return result;
     }
 
-    public ValueTask<InterceptionResult> TransactionCommittingAsync(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken) =>
-        SaveAsync(WatchedContext.Find(eventData.Context)?.SavesBeforeCommit(), result, cancellationToken);
+    public async ValueTask<InterceptionResult> TransactionCommittingAsync(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken)
+    {
+        var watched = WatchedContext.Find(eventData.Context);
+        await SaveAsync(watched?.SavesBeforeCommit(), result, cancellationToken).ConfigureAwait(false);
+        watched?.AnnounceCommit();
+        return result;
+    }
 
     public InterceptionResult CreatingSavepoint(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {

@@ -132,6 +132,14 @@ internal sealed class WatchedContext(DbContext db)
     public IEnumerable<DbContext> SavesBeforeCommit() =>
         _rows is not null && Current() is { } open ? _rows.SavesBeforeCommit(open) : [];
 
+    /// <summary>Wakes a relay before the commit ends. Not on SQLite, where the transaction locks the lease's table too.</summary>
+    public void AnnounceCommit()
+    {
+        if (_rows is null || Providers.IsSqlite(db)) return;
+        var target = _transaction?.Saved.TryPeek(out var last) == true ? last.Message.Target : _rows.Targets.FirstOrDefault();
+        target?.Signal.AnnounceCommit();
+    }
+
     public IEnumerable<DbContext> SavesBeforeCommitInMemory() => _rows?.SavesBeforeCommitInMemory() ?? [];
 
     public void ForgetRolledBack() => _rows?.ForgetRolledBack();
