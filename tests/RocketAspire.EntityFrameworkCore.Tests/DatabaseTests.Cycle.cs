@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -44,7 +45,8 @@ public abstract partial class DatabaseTests
         await using var site = await StartAsync();
         var shop = await site.StartBareAsync(static _ => { });
         var contexts = new ContextSource(shop.Services, typeof(ShopDb));
-        var kept = contexts.Keep();
+        await using var kept = new KeptContext();
+        contexts.Use(kept);
         var first = await IdAsync();
 
         Assert.NotEqual(first, await InOtherFlow());
@@ -69,6 +71,28 @@ public abstract partial class DatabaseTests
         {
             using (ExecutionContext.SuppressFlow()) return Task.Run(IdAsync);
         }
+    }
+
+    [Fact]
+    public async Task A_relay_holds_no_connection_while_it_sends_or_waits()
+    {
+        await using var site = await StartAsync();
+        var (connections, openDuringSend) = (new OpenConnections(), -1);
+        var shop = await site.StartAsync(builder =>
+        {
+            builder.Services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(connections));
+            builder.BeforeSends(async _ =>
+            {
+                await Eventually.TrueAsync("no open connection", () => connections.Count == 0);
+                openDuringSend = 0;
+            });
+        }, static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+
+        await shop.PublishAsync("ann", 1);
+
+        await shop.WaitForAsync(0);
+        Assert.Equal(0, openDuringSend);
+        await Eventually.TrueAsync("no open connection", () => connections.Count == 0);
     }
 
     [Fact]
@@ -109,6 +133,17 @@ public abstract partial class DatabaseTests
     {
         private static string Swap(string text) =>
             string.Concat(text.Select(static one => char.IsUpper(one) ? char.ToLowerInvariant(one) : char.ToUpperInvariant(one)));
+    }
+
+    private sealed class OpenConnections : DbConnectionInterceptor
+    {
+        private readonly ConcurrentDictionary<DbConnection, bool> _opened = new();
+
+        public int Count => _opened.Keys.Count(static connection => connection.State != ConnectionState.Closed);
+
+        public override Task ConnectionOpenedAsync(
+            DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            Task.FromResult(_opened[connection] = true);
     }
 
     private sealed class FinishedQueries : DbCommandInterceptor

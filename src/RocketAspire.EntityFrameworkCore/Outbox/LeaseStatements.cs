@@ -17,6 +17,8 @@ internal sealed class LeaseStatements
         var version = names.Column(nameof(OutboxLeaseRow.Version));
         _take = $"UPDATE {names.Table} SET {owner} = {{1}}, {version} = {version} + 1 "
             + $"WHERE {connection} = {{0}} AND ({owner} IS NULL OR {owner} = {{1}} OR {version} = {{2}})";
+        // The take needn't wait for the disk. A crash of the database that undoes it also fails the deletion of the sent rows.
+        if (Providers.IsPostgreSql(db)) _take += " RETURNING set_config('synchronous_commit', 'off', true)";
         _release = $"UPDATE {names.Table} SET {owner} = NULL WHERE {connection} = {{0}} AND {owner} = {{1}}";
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client.Common;
+using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -22,6 +23,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     // At a stop, running sends get this time, and the statements that record them get as much again.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
 
+    private readonly KeptContext _context = new();
     private readonly RelayLease _lease = new(target);
     private readonly UnassignedRows _unassigned = new(target);
     private readonly KnownQueues _queues = new(target);
@@ -70,7 +72,9 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         Activity.Current = null;
-        await using var context = target.Contexts.Keep().ConfigureAwait(false);
+        await using var context = _context.ConfigureAwait(false);
+        _context.Stopping = stoppingToken;
+        target.Contexts.Use(_context);
         using var grace = stoppingToken.Register(() =>
         {
             _sends.CancelAfter(StopGrace);
@@ -117,7 +121,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
             if (news != RelayNews.Committing) await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
         }
 
-        await target.Signal.WaitAsync(target.Settings.PollInterval, target.Time, stopping).ConfigureAwait(false);
+        await _context.WaitAsync(() => target.Signal.WaitAsync(target.Settings.PollInterval, target.Time, stopping)).ConfigureAwait(false);
     }
 
     /// <summary>That commit began before the one of the lease, so it has usually ended.</summary>
@@ -193,8 +197,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         using var sender = new OutboxSender(target, () => _lease.IsHeld && !stopping.IsCancellationRequested);
         try
         {
-            var sending = Task.WhenAll(sender.SendAsync(isBlocked[false], _sends.Token), sender.SendAsync(retried, _sends.Token));
-            await RenewDuringAsync(sending).ConfigureAwait(false);
+            await _context.WaitAsync(() => RenewDuringAsync(SendAsync())).ConfigureAwait(false);
             await _queues.RecordAsync(sender.Sent, token).ConfigureAwait(false);
         }
         finally
@@ -207,6 +210,8 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         _postponed.Passed(postponed, sender.Sent);
         if (sender.IsClusterDown) return Round.ClusterDown;
         return ready.Count == IOutboxStore.PageRows || _sweep.IsDue || _postponed.HasMore ? Round.More : Round.Done;
+
+        Task SendAsync() => Task.WhenAll(sender.SendAsync(isBlocked[false], _sends.Token), sender.SendAsync(retried, _sends.Token));
     }
 
     /// <summary>Always waits for the end of the sends, so that no two rounds of this relay overlap.</summary>
@@ -229,5 +234,5 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     }
 
     private async Task PauseAsync(TimeSpan time, CancellationToken stopping) =>
-        await Task.Delay(time, target.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _context.WaitAsync(() => Task.Delay(time, target.Time, stopping)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

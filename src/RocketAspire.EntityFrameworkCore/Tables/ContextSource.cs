@@ -32,15 +32,15 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
         bool Names(string text) => cause.Message.Contains(text, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Lets the caller's further work share a context. Not for a request, which may select its own database.</summary>
-    public KeptContext Keep() => _kept.Value = new();
+    /// <summary>Lets the caller's further work share this context. Not for a request, which may select its own database.</summary>
+    public void Use(KeptContext context) => _kept.Value = context;
 
     /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
     /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
-    public Task CheckAsync(Action<DbContext> check) => InScopeAsync(db =>
+    public Task CheckAsync(Action<DbContext> check) => InScopeAsync(scope =>
     {
-        ModelCheck.HasTables(db);
-        check(db);
+        ModelCheck.HasTables(scope.Db);
+        check(scope.Db);
         return Task.FromResult(true);
     });
 
@@ -50,45 +50,50 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
         return true;
     });
 
-    public Task<T> RunAsync<T>(Func<DbContext, Task<T>> work) => InScopeAsync(async db =>
+    public Task<T> RunAsync<T>(Func<DbContext, Task<T>> work) => InScopeAsync(async scope =>
     {
-        SqliteFile.Demand(db);
-        await SqlServerLocks.ResetIsolationAsync(db).ConfigureAwait(false);
-        return await work(db).ConfigureAwait(false);
+        SqliteFile.Demand(scope.Db);
+        if (_kept.Value is { } kept) await kept.ConnectAsync(scope).ConfigureAwait(false);
+        await SqlServerLocks.ResetIsolationAsync(scope.Db).ConfigureAwait(false);
+        return await work(scope.Db).ConfigureAwait(false);
     });
 
-    private async Task<T> InScopeAsync<T>(Func<DbContext, Task<T>> work)
+    private async Task<T> InScopeAsync<T>(Func<ContextScope, Task<T>> work)
     {
         // Each poll would otherwise be a trace of its own.
         using var untraced = SuppressInstrumentationScope.Begin();
         ClientScope.Current?.BeginHousekeeping();
         var kept = _kept.Value;
         var scope = kept is null ? null : await kept.TakeAsync().ConfigureAwait(false);
-        scope ??= new(services.CreateAsyncScope());
-        var isKept = false;
+        scope ??= await CreateAsync().ConfigureAwait(false);
         try
         {
-            var result = await WithContextAsync(scope.Services.ServiceProvider, work).ConfigureAwait(false);
-            isKept = kept is not null && kept.Keep(scope);
-            return result;
+            return await work(scope).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            kept = null;
+            if (WhyTableIsMissing(scope.Db, e) is { } remedy) throw new InvalidOperationException(remedy, e);
+            throw;
         }
         finally
         {
-            if (!isKept) await scope.Services.DisposeAsync().ConfigureAwait(false);
+            await (kept?.ReturnAsync(scope) ?? scope.Services.DisposeAsync()).ConfigureAwait(false);
         }
     }
 
-    private async Task<T> WithContextAsync<T>(IServiceProvider scope, Func<DbContext, Task<T>> work)
+    private async ValueTask<ContextScope> CreateAsync()
     {
-        var db = (DbContext?)scope.GetService(type) ?? throw new InvalidOperationException(
-            $"the outbox or inbox needs {Name} as a service: add it with AddDbContext, AddDbContextPool or an Aspire integration");
+        var scope = services.CreateAsyncScope();
         try
         {
-            return await work(db).ConfigureAwait(false);
+            return new(scope, (DbContext?)scope.ServiceProvider.GetService(type) ?? throw new InvalidOperationException(
+                $"the outbox or inbox needs {Name} as a service: add it with AddDbContext, AddDbContextPool or an Aspire integration"));
         }
-        catch (Exception e) when (WhyTableIsMissing(db, e) is { } remedy)
+        catch
         {
-            throw new InvalidOperationException(remedy, e);
+            await scope.DisposeAsync().ConfigureAwait(false);
+            throw;
         }
     }
 }

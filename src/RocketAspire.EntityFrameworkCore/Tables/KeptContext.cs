@@ -1,9 +1,14 @@
+using System.Data;
 using System.Diagnostics;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace RocketAspire.EntityFrameworkCore.Tables;
 
-/// <summary>Keeps the scope of a context between two statements, because a new context costs more than a short statement.</summary>
+/// <summary>
+/// Keeps a context between statements, and its connection between those that follow each other at once. Getting both costs more than a
+/// short statement.
+/// </summary>
 /// <remarks>The context is renewed after a failure, and after a few seconds, because its password may change.</remarks>
 internal sealed class KeptContext : IAsyncDisposable
 {
@@ -12,6 +17,10 @@ internal sealed class KeptContext : IAsyncDisposable
     private readonly Lock _gate = new();
     private ContextScope? _idle;
     private bool _hasEnded;
+    private volatile bool _isWaiting;
+
+    /// <summary>From then on each statement connects by itself, within its own time.</summary>
+    public CancellationToken Stopping { get; set; }
 
     /// <summary>Null: none is kept, or another statement is using it.</summary>
     public async ValueTask<ContextScope?> TakeAsync()
@@ -22,14 +31,47 @@ internal sealed class KeptContext : IAsyncDisposable
         return null;
     }
 
-    /// <summary>False: the caller must dispose the scope.</summary>
-    public bool Keep(ContextScope scope)
+    public async Task ConnectAsync(ContextScope scope)
+    {
+        if (_isWaiting || scope.IsConnected) return;
+        try
+        {
+            await scope.Db.Database.OpenConnectionAsync(Stopping).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
+        {
+            // The statement may still have to record a send.
+        }
+    }
+
+    /// <summary>Keeps the context for the next statement, or disposes it.</summary>
+    public ValueTask ReturnAsync(ContextScope scope)
     {
         lock (_gate)
         {
-            if (_hasEnded || _idle is not null) return false;
-            _idle = scope;
-            return true;
+            var mayKeep = !_hasEnded && _idle is null && !(_isWaiting && scope.IsConnected);
+            if (mayKeep)
+            {
+                _idle = scope;
+                return default;
+            }
+        }
+
+        return scope.Services.DisposeAsync();
+    }
+
+    /// <summary>Leaves the connection to the application during a wait, because its pool may have no other.</summary>
+    public async Task WaitAsync(Func<Task> wait)
+    {
+        _isWaiting = true;
+        try
+        {
+            if (Remove() is { } scope) await DisconnectAsync(scope).ConfigureAwait(false);
+            await wait().ConfigureAwait(false);
+        }
+        finally
+        {
+            _isWaiting = false;
         }
     }
 
@@ -37,6 +79,14 @@ internal sealed class KeptContext : IAsyncDisposable
     {
         lock (_gate) _hasEnded = true;
         return Remove()?.Services.DisposeAsync() ?? default;
+    }
+
+    /// <summary>A connection that somebody else has opened stays open, and then goes with its context.</summary>
+    private async Task DisconnectAsync(ContextScope scope)
+    {
+        // The next statement reports a broken connection.
+        await scope.Db.Database.CloseConnectionAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ReturnAsync(scope).ConfigureAwait(false);
     }
 
     private ContextScope? Remove()
@@ -50,7 +100,9 @@ internal sealed class KeptContext : IAsyncDisposable
     }
 }
 
-internal sealed record ContextScope(AsyncServiceScope Services)
+internal sealed record ContextScope(AsyncServiceScope Services, DbContext Db)
 {
     public long CreatedAt { get; } = Stopwatch.GetTimestamp();
+
+    public bool IsConnected => Db.Database.GetDbConnection().State != ConnectionState.Closed;
 }
