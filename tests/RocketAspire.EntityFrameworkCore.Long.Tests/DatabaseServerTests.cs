@@ -1,8 +1,11 @@
+using System.Data.Common;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
@@ -171,5 +174,38 @@ public abstract class DatabaseServerTests : DatabaseTests
         await shop.PublishAsync("ann", 102);
         await shop.WaitForAsync(100, failed: 1);
         Assert.Equal(Enumerable.Range(0, 103), await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_relay_takes_its_lease_during_a_commit_and_does_not_keep_it_for_a_slow_one()
+    {
+        await using var site = await StartAsync();
+        var commit = new SlowCommit();
+        var shop = await site.StartAsync(
+            builder => builder.Services.ConfigureDbContext<ShopDb>(options => options.AddInterceptors(commit)),
+            static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        await using var db = site.Open();
+        var releasedLease = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "rocketmq" && row.Owner == null);
+
+        var saving = shop.SaveAsync(static own =>
+        {
+            own.Orders.Add(new(1));
+            own.Publish(new OrderPlaced(1));
+        });
+        await Eventually.TrueAsync("a lease that was taken and released", () => releasedLease.AnyAsync(Ct));
+        commit.Answer.SetResult();
+        await saving;
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    /// <summary>Keeps the application waiting for the answer to its commit.</summary>
+    private sealed class SlowCommit : DbTransactionInterceptor
+    {
+        public TaskCompletionSource Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override Task TransactionCommittedAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) => Answer.Task;
     }
 }
