@@ -17,8 +17,8 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     // Limits how often the commits of a busy instance make it ask for the lease of another one.
     private static readonly TimeSpan LeasePause = TimeSpan.FromMilliseconds(20);
 
-    // The rows of other instances wait meanwhile.
-    private static readonly TimeSpan LongestCommitWait = TimeSpan.FromMilliseconds(2);
+    // Enough for a commit on a slow disk, and no more, because the rows of other instances wait meanwhile.
+    private static readonly TimeSpan LongestCommitWait = TimeSpan.FromMilliseconds(10);
 
     // At a stop, running sends get this time, and the statements that record them get as much again.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
@@ -124,7 +124,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
         await _context.WaitAsync(() => target.Signal.WaitAsync(target.Settings.PollInterval, target.Time, stopping)).ConfigureAwait(false);
     }
 
-    /// <summary>That commit began before the one of the lease, so it has usually ended.</summary>
+    /// <summary>The round that follows covers the commit's signal. After a failed commit, it finds nothing.</summary>
     private async Task AwaitCommitAsync(CancellationToken stopping)
     {
         await target.Signal.WaitAsync(LongestCommitWait, target.Time, stopping).ConfigureAwait(false);
