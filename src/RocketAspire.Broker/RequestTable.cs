@@ -165,7 +165,7 @@ internal sealed class RequestTable(
     {
         yield return Current(new PopMessageProcessor(pop.Check, pop.Reader, pop.Commit, pop.HeldPops, _liveOptions, measurements, _time));
         yield return Using(new AckMessageProcessor(pop.Check, pop.Acks, pop.Commit, lite));
-        yield return Using(new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit));
+        yield return Using(new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit, _rules));
         yield return Using(new ChangeMessageInvisibletimeProcessor(pop.Check, pop.Acks, pop.Commit, lite, _rules));
         yield return Current(new PeekMessageProcessor(pop.Check, pop.Positions, pop.RetryTopics, _store, tables.Topics, _liveOptions));
         var probe = new PopProbe(pop.Positions, pop.RetryTopics, pop.Orders, _store, tables.Topics, _time);

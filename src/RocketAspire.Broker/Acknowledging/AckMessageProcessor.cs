@@ -30,6 +30,9 @@ internal sealed class AckMessageProcessor(PopCheck check, PopAcks acks, PopCommi
         return refusal is { } why ? request.CreateResponse(why.Code, why.Remark) : request.CreateResponse(ResponseCode.Success);
     }
 
+    public static Refusal NoMessage(string topic, int queueId, long offset) =>
+        new(ResponseCode.NoMessage, $"offset is illegal, key:{topic}@{queueId}, commit:{offset}");
+
     private Refusal? Acknowledge(RemotingConnection connection, RemotingCommand request, ref AppendResult? written)
     {
         if (!RequestHeader.TryRead<AckMessageRequestHeader>(request.ExtFields, out var header, out var problem))
@@ -41,8 +44,7 @@ internal sealed class AckMessageProcessor(PopCheck check, PopAcks acks, PopCommi
             return new(ResponseCode.MessageIllegal, $"extraInfo is no receipt: {header.ExtraInfo}");
         if (header.LiteTopic is { Length: > 0 } liteTopic)
             return lite.Acknowledge(header.Topic, liteTopic, header.ConsumerGroup, header.Offset, receipt);
-        if (!acks.IsThere(header.Topic, header.QueueId, header.Offset))
-            return new(ResponseCode.NoMessage, $"offset is illegal, key:{header.Topic}@{header.QueueId}, commit:{header.Offset}");
+        if (!acks.IsThere(header.Topic, header.QueueId, header.Offset)) return NoMessage(header.Topic, header.QueueId, header.Offset);
         return acks.Acknowledge(
             new CheckPointKey(header.Topic, header.ConsumerGroup, header.QueueId, receipt.StartOffset, receipt.PopTime),
             receipt.ReviveQid,

@@ -91,6 +91,7 @@ internal sealed record ReleaseRules
         OffsetsIgnoreInvisibleMessages = true,
         FiltersPoppedRetries = true,
         PopNeedsTimers = true,
+        BatchAcksHideMissingMessages = true,
         ReordersTimedMessages = true,
         RegistersUnknownGroups = false,
         CreatesInvalidGroups = false,
@@ -316,6 +317,9 @@ internal sealed record ReleaseRules
 
     /// <summary>With <c>timerWheelEnable=false</c>, a pop gets code 1.</summary>
     public bool PopNeedsTimers { get; private init; }
+
+    /// <summary>A batch of acknowledgements succeeds although one of its topics, queues or messages doesn't exist.</summary>
+    public bool BatchAcksHideMissingMessages { get; private init; }
 
     // Lite topics
 

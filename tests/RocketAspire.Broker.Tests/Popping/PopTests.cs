@@ -148,7 +148,7 @@ public sealed class PopTests
         var receipt = popped[0].Receipt;
         var body = new BatchAckBody(
             "broker-a",
-            [new(Group, "orders", "0", receipt.StartOffset, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 1, 2, 4, 77])]
+            [new(Group, "orders", "0", receipt.StartOffset, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 1, 2, 4])]
         );
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
         await broker.PassInvisibleTimeAsync();

@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Timers;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -43,6 +44,26 @@ public sealed class ReleasePopTests : IDisposable
         if (!restarts) return;
         await using var again = await StartAsync(release);
         Assert.Equal(returned, await ReturnedAsync(again, Pop));
+    }
+
+    [Theory]
+    [InlineData(null, "orders", 1, 0, ResponseCode.MessageIllegal)]
+    [InlineData(null, "orders", 0, 77, ResponseCode.NoMessage)]
+    [InlineData(null, "gone", 0, 0, ResponseCode.TopicNotExist)]
+    [InlineData("5.3", "orders", 1, 0, ResponseCode.Success)]
+    [InlineData("5.3", "orders", 0, 77, ResponseCode.Success)]
+    public async Task A_batch_acknowledges_the_rest_and_only_5_3_hides_what_is_missing(
+        string? release, string topic, int queueId, long offset, int code)
+    {
+        await using var broker = await StartAsync(release);
+        await FillAsync(broker, 3);
+        var receipt = (await TakeAsync(broker, Pop))[0].Receipt;
+        var valid = new BatchAck(Group, "orders", "0", 0, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 2]);
+        var body = new BatchAckBody("broker-a", [valid with { Topic = topic, QueueId = queueId, Offsets = [offset] }, valid]);
+
+        Assert.Equal(code, (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
+
+        Assert.Equal("m1", await ReturnedAsync(broker, Pop));
     }
 
     [Fact]
