@@ -61,4 +61,28 @@ public sealed class OutageCostTests
         // A regular round may add one request for each topic.
         Assert.InRange(cluster.Asked.Count, 1, 3 * Topics);
     }
+
+    [Theory]
+    [InlineData(ResponseCode.NoPermission)]
+    [InlineData(ResponseCode.TopicNotExist)]
+    public async Task A_refused_pop_queries_the_route_of_its_own_topic(int refusal)
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "a");
+        var isRefused = false;
+        cluster.Telling = (_, topic, route) => topic.StartsWith('t') ? cluster.Route(ScriptedCluster.Topic) : route;
+        cluster["a"].Script = (_, request, work) =>
+            request.Code == RequestCode.PopMessage && request.ExtFields["topic"] == "t0" && Volatile.Read(ref isRefused)
+                ? new(request.CreateResponse(refusal))
+                : work();
+        var options = cluster.Consumer() with { Subscriptions = [.. Enumerable.Range(0, Topics).Select(static i => $"t{i}")], Pop = true };
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            options with { RouteInterval = TimeSpan.FromHours(1) }, new Received().HandleAsync, Ct);
+        await consumer.WaitUntilAssignedAsync(Ct);
+        cluster.Asked.Clear();
+
+        Volatile.Write(ref isRefused, true);
+
+        // Samples would reach the topic once at most.
+        await Eventually.TrueAsync("two queries of the topic", () => cluster.Asked.Count(static asked => asked.Topic == "t0") >= 2);
+    }
 }

@@ -303,6 +303,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         if (answer.Code == ResponseCode.TopicNotExist)
         {
             Rest(FailureDelay);
+            RefreshOwnRoute();
             return ([], age);
         }
 
@@ -435,9 +436,13 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         (Failure, HasMore) = (failure, false);
         Rest(Jitter.Of(FailureDelay));
         if (!IsRetired) _client.FailureLog.RequestFailed(Work, failure);
-        _client.Routes.RefreshSoon();
+        if (Failures.IsTransient(failure)) _client.Routes.RefreshSoon();
+        else RefreshOwnRoute();
         session.Lite?.RepeatSoon();
     }
+
+    /// <summary>A topic can move or lose a permission alone, which the routes of other topics don't show.</summary>
+    private void RefreshOwnRoute() => _ = Failures.Observed(_client.Routes.RefreshAsync(topic, CancellationToken.None).AsTask());
 
     private void Rest(TimeSpan time) => _rest = (_client.Time.GetTimestamp(), time);
 
