@@ -74,6 +74,8 @@ public sealed class RecreatedTopicTests
         var sender = new MessageSender(cluster.Connection);
         foreach (var text in texts)
             await sender.SendAsync(cluster.Address(), new(topic, "broker-a", 0), new(topic, Encoding.UTF8.GetBytes(text)), Ct);
+        // A consumer knows a new queue by its later store times, and a busy machine can keep the test's clock in one millisecond.
+        await TestClock.DelayAsync(TimeSpan.FromMilliseconds(1));
         return texts;
     }
 }
