@@ -82,7 +82,7 @@ internal sealed class DeadLetterSends(OperationContext call, GroupInbox? inbox, 
         var topic = letter.OriginalTopic;
         // A letter doesn't tell the queue that its producer has chosen.
         var isTopicInOrder = await HasOneQueueAsync(topic).ConfigureAwait(false)
-            || (inbox is not null && await inbox.IsOrderedAsync().ConfigureAwait(false));
+            || (inbox is not null && await inbox.MayBeOrderedAsync().ConfigureAwait(false));
         if (isTopicInOrder) return topic;
         return (letter.Received.LiteTopic ?? letter.Received.ShardingKey) is { Length: > 0 } key ? $"{topic} {key}" : null;
     }

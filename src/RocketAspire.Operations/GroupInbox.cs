@@ -65,9 +65,9 @@ internal sealed class GroupInbox
         };
     }
 
-    /// <summary>Whether the group is declared as ordered, or a connected client consumes in order.</summary>
-    public async Task<bool> IsOrderedAsync() =>
-        _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) || await HasOrderlyClientAsync().ConfigureAwait(false);
+    /// <summary>Whether the group is declared as ordered, or its client consumes in order, or no client is connected to tell.</summary>
+    public async Task<bool> MayBeOrderedAsync() => _clients is null
+        || _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) || await HasOrderlyClientAsync().ConfigureAwait(false);
 
     /// <summary>Whether the group's clients pop the message's topic.</summary>
     /// <exception cref="OperationException">Nothing shows it, or the clients read no retry topic.</exception>

@@ -68,6 +68,23 @@ public sealed class ConcurrentResendTests
             all.OrderBy(static one => one.ShardingKey).Select(Text);
     }
 
+    [Fact]
+    public async Task A_group_without_a_client_gets_its_letters_one_after_the_other()
+    {
+        await using var server = await WithLettersAsync(queues: 4, keys: 0);
+        await using var relay = new NetworkRelay(server.ConnectionString, server.Broker.Address);
+        await using var connection = new RocketMQConnection(new() { NameServers = [relay.NameServers], RequestTimeout = Eventually.Limit });
+
+        await DeadLetterOps.ResendAsync(CallOf(connection), "parcels", toTopic: false);
+
+        int[] sendAndCheck = [RequestCode.SendMessageV2, RequestCode.ViewMessageById];
+        var inTurn = Enumerable.Repeat(sendAndCheck, Letters).SelectMany(static codes => codes);
+        Assert.Equal(inTurn, relay.SentCodes.Where(code => sendAndCheck.Contains(code)));
+        var letters = await server.GetMessagesAsync(TopicNames.Dlq("parcels"), Ct);
+        var copies = await server.GetMessagesAsync(TopicNames.Retry("parcels"), Ct);
+        Assert.Equal(letters.Select(Text), copies.Select(Text));
+    }
+
     /// <param name="keys">The number of sharding keys; 0: the messages have none.</param>
     private static async Task<RocketMQTestServer> WithLettersAsync(int queues, int keys)
     {
