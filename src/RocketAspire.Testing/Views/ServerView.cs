@@ -78,10 +78,15 @@ internal sealed class ServerView : IMessageSource
     public async Task ExpectNoneAsync(
         string topic, TimeSpan during, Func<RocketMQReceivedMessage, bool> matches, CancellationToken cancellationToken)
     {
+        IReadOnlyList<RocketMQReceivedMessage> read = [];
         for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, cancellationToken).ConfigureAwait(false))
         {
             var isLast = Stopwatch.GetElapsedTime(started) >= during;
-            var found = (await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false)).Where(matches).ToList();
+            // The last look always reads, because a crash can replace messages without changing their number.
+            var maySkip = !isLast && read.Count > 0;
+            if (maySkip && await CountSafelyAsync(topic, cancellationToken).ConfigureAwait(false) == read.Count) continue;
+            read = await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false);
+            var found = read.Where(matches).ToList();
             if (found is [var first, ..])
             {
                 throw new RocketMQTestServerException(
@@ -109,6 +114,21 @@ internal sealed class ServerView : IMessageSource
     public Task RunRetriesAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken) =>
         Messages.UntilConsumedAsync(
             topic, group, token => BacklogAsync(topic, group, runsRetries: true, token), timeout, cancellationToken);
+
+    /// <summary>As <see cref="CountAsync"/>, but it tries again when a broker stops at that moment.</summary>
+    private async Task<long> CountSafelyAsync(string topic, CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        await Waiter.UntilAsync(
+            $"the brokers to show topic {topic}",
+            async token =>
+            {
+                count = await CountAsync(topic, token).ConfigureAwait(false);
+                return null;
+            },
+            () => Diagnosis.OfTopic(topic), null, cancellationToken).ConfigureAwait(false);
+        return count;
+    }
 
     private async Task<MessagesLeft> BacklogAsync(string topic, string group, bool runsRetries, CancellationToken cancellationToken)
     {
