@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Text;
+using RocketAspire.Client.Sending;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -70,6 +73,43 @@ public sealed class TransactionTests
 
         var stored = await cluster.ReadAsync(topic, isYoung ? 2 : 1);
         Assert.Equal(expected, string.Join(' ', stored.Select(static message => Encoding.UTF8.GetString(message.Body.Span))));
+    }
+
+    [Fact]
+    public async Task Thousands_of_checks_wait_for_a_busy_checker_and_each_transaction_only_once()
+    {
+        const int Count = 3000;
+        var checks = new WaitingChecks();
+
+        foreach (var round in (int[])[1, 2])
+        {
+            for (var id = 0; id < Count; id++) Assert.True(checks.TryAdd(CheckOf(id, round)));
+        }
+
+        for (var id = 0; id < Count; id++)
+        {
+            var check = await checks.TakeAsync(Ct);
+            Assert.Equal(($"{id}", 2), (check.Half.MessageId, check.Header.CommitLogOffset));
+        }
+
+        Assert.True(checks.TryAdd(CheckOf(0, round: 3, WaitingChecks.MostMebibytes << 20)));
+        Assert.False(checks.TryAdd(CheckOf(1, round: 3)));
+        Assert.Equal(3, (await checks.TakeAsync(Ct)).Header.CommitLogOffset);
+        Assert.True(checks.TryAdd(CheckOf(1, round: 4)));
+
+        static WaitingCheck CheckOf(int id, int round, int bytes = 1)
+        {
+            var properties = Encoding.UTF8.GetBytes($"{MessageProperties.UniqKey}\u0001{id}\u0002");
+            var half = new MessageRecord
+            {
+                Topic = "Orders",
+                Body = new byte[bytes],
+                Properties = properties,
+                BornHost = new(IPAddress.Loopback, 1),
+                StoreHost = new(IPAddress.Loopback, 2),
+            };
+            return new("broker", null, new() { CommitLogOffset = round, TranStateTableOffset = round }, new(half, "broker-a", null));
+        }
     }
 
     [Fact]

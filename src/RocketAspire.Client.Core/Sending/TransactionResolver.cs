@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
@@ -23,9 +22,6 @@ internal sealed class TransactionResolver : IAsyncDisposable
 {
     private const string NoChecker = "the producer has no TransactionChecker. Give it one, or another Group than the sender has";
 
-    // Apache: checkRequestHoldMax.
-    private const int MaxWaitingChecks = 2000;
-
     // A hung checker must not block the other checks. The broker repeats this one.
     private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(30);
 
@@ -35,7 +31,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly ObserverSet _observers;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Channel<Check> _checks = Channel.CreateBounded<Check>(MaxWaitingChecks);
+    private readonly WaitingChecks _checks = new();
     private readonly Task _checking;
 
     // The ids of messages whose local part is running, with the number of these parts: an application may use an id twice.
@@ -121,13 +117,12 @@ internal sealed class TransactionResolver : IAsyncDisposable
         if (_running.ContainsKey(half.MessageId)) return;
         if (_options.TransactionChecker is null)
             Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, NoChecker);
-        else if (!_checks.Writer.TryWrite(new(brokerAddress, check.BrokerName, check.Header, half)))
-            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{MaxWaitingChecks} checks are already waiting");
+        else if (!_checks.TryAdd(new(brokerAddress, check.BrokerName, check.Header, half)))
+            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{WaitingChecks.MostMebibytes} MiB of checks are already waiting");
     }
 
     public async ValueTask DisposeAsync()
     {
-        _checks.Writer.TryComplete();
         await _stop.CancelAsync().ConfigureAwait(false);
         // A checker that ignores its token doesn't delay the disposal further.
         await Task.WhenAny(_checking, Task.Delay(TimeSpan.FromSeconds(1), _client.SystemTime)).ConfigureAwait(false);
@@ -137,8 +132,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
     {
         try
         {
-            await foreach (var check in _checks.Reader.ReadAllAsync(_stop.Token).ConfigureAwait(false))
-                await AnswerAsync(check).ConfigureAwait(false);
+            while (true) await AnswerAsync(await _checks.TakeAsync(_stop.Token).ConfigureAwait(false)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -146,7 +140,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         }
     }
 
-    private async Task AnswerAsync(Check check)
+    private async Task AnswerAsync(WaitingCheck check)
     {
         var state = TransactionState.Unknown;
         // Before the checker runs, because it may read at once and answer late.
@@ -260,7 +254,4 @@ internal sealed class TransactionResolver : IAsyncDisposable
         TransactionState.Rollback => MessageSysFlag.TransactionRollback,
         _ => MessageSysFlag.TransactionNot,
     };
-
-    private sealed record Check(
-        string Address, string? BrokerName, CheckTransactionStateRequestHeader Header, RocketMQReceivedMessage Half);
 }
