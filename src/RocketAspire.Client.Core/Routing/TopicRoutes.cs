@@ -222,7 +222,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
     /// <summary>Queries the first few of the topics that have these nodes, and the others only when one of them shows a change.</summary>
     private async Task QueryAsync(RouteNodes nodes, List<string> topics, bool all, CancellationToken cancellationToken)
     {
-        foreach (var (index, topic) in topics.Index())
+        for (var index = 0; index < topics.Count; index++)
         {
             if (index == Samples && !all)
             {
@@ -230,6 +230,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
                 return;
             }
 
+            var topic = topics[index];
             var work = $"querying the route of {topic}";
             try
             {
