@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
@@ -93,6 +94,34 @@ public abstract partial class DatabaseTests
         await shop.WaitForAsync(0);
         Assert.Equal(0, openDuringSend);
         await Eventually.TrueAsync("no open connection", () => connections.Count == 0);
+    }
+
+    [Fact]
+    public async Task A_stop_does_not_wait_for_a_query_that_ignores_its_cancellation()
+    {
+        await using var site = await StartAsync();
+        var (hangs, hanging, answer) = (false, 0, new TaskCompletionSource());
+        var stuck = new BeforeQueries("ORDER BY", _ =>
+        {
+            if (!Volatile.Read(ref hangs)) return Task.CompletedTask;
+            Interlocked.Increment(ref hanging);
+            return answer.Task;
+        });
+        var shop = await site.StartAsync(
+            builder => builder.Services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(stuck)),
+            static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        await shop.PublishAsync(null, 1);
+        await shop.WaitForAsync(0);
+        Volatile.Write(ref hangs, true);
+        await shop.PublishAsync(null, 2);
+        await Eventually.TrueAsync("a hanging query", () => Volatile.Read(ref hanging) > 0);
+
+        var relay = shop.Services.GetServices<IHostedService>().OfType<OutboxRelay>().Single();
+        var stopping = relay.StoppedAsync(Ct);
+
+        await Eventually.TrueAsync("the relay's stop", () => stopping.IsCompletedSuccessfully);
+        answer.SetResult();
+        await relay.ExecuteTask!;
     }
 
     [Fact]

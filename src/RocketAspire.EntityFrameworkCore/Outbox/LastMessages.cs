@@ -18,7 +18,7 @@ internal static class LastMessages
         try
         {
             long? waitingFor = null;
-            while (await target.Store.PeekAsync(stall.Token).ConfigureAwait(false) is { IsReady: true } first)
+            while (await PeekAsync().ConfigureAwait(false) is { IsReady: true } first)
             {
                 if (first.Id > target.LastCommittedId) return;
                 if (first.Id != waitingFor) stall.CancelAfter(LongestStall);
@@ -30,5 +30,9 @@ internal static class LastMessages
         {
             Log.StopsWithUnsent(target.Logger, target);
         }
+
+        // While its server hangs, a driver doesn't end a cancelled statement.
+        Task<FirstRow?> PeekAsync() =>
+            target.Store.PeekAsync(stall.Token).WaitAsync(LongestStall, SystemClock.Current, CancellationToken.None);
     }
 }

@@ -22,6 +22,7 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
 
     // At a stop, running sends get this time, and the statements that record them get as much again.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestStop = (StopGrace * 2) + TimeSpan.FromSeconds(1);
 
     private readonly KeptContext _context = new();
     private readonly RelayLease _lease = new(target);
@@ -66,7 +67,9 @@ internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHos
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         if (ExecuteTask is { IsCompleted: false }) await LastMessages.WaitAsync(target, cancellationToken).ConfigureAwait(false);
-        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        // While its server hangs, a driver blocks the cancellation of a statement.
+        await Task.Run(() => base.StopAsync(cancellationToken), CancellationToken.None)
+            .WaitAsync(LongestStop, SystemClock.Current, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -28,7 +28,13 @@ internal sealed class RelayDatabase(ContextSource contexts, TimeProvider time)
     /// <summary>A transaction that reads a snapshot sees only a mark that precedes it.</summary>
     public async Task MarkOnceAsync(CancellationToken token)
     {
-        if (Volatile.Read(ref _firstMark) == 0) await contexts.RunAsync(db => MarkAsync(db, token)).ConfigureAwait(false);
+        if (Volatile.Read(ref _firstMark) != 0) return;
+        await contexts.RunAsync(db =>
+        {
+            // The relay's connection is open here. A save in a transaction would need a second connection to learn this address.
+            NoteRelay(db);
+            return MarkAsync(db, token);
+        }).ConfigureAwait(false);
     }
 
     /// <param name="isAsync">False: the result is complete, and the context has run no asynchronous call.</param>
