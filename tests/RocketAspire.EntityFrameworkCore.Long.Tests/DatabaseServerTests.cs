@@ -200,6 +200,26 @@ public abstract class DatabaseServerTests : DatabaseTests
         Assert.Equal([1], await site.IdsAsync());
     }
 
+    [Fact]
+    public async Task No_row_of_three_instances_waits_for_a_poll_or_is_sent_twice()
+    {
+        await using var site = await StartAsync();
+        List<IHost> shops = [];
+        while (shops.Count < 3) shops.Add(await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1)));
+
+        for (var first = 0; first < 150; first += shops.Count)
+        {
+            await Task.WhenAll(shops.Select((shop, i) => shop.SaveAsync(db =>
+            {
+                db.Orders.Add(new(first + i));
+                db.Publish(new OrderPlaced(first + i));
+            })));
+            await shops[0].WaitForAsync(0);
+        }
+
+        Assert.Equal(Enumerable.Range(0, 150), (await site.IdsAsync()).Order());
+    }
+
     /// <summary>Keeps the application waiting for the answer to its commit.</summary>
     private sealed class SlowCommit : DbTransactionInterceptor
     {
