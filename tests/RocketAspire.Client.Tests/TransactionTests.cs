@@ -93,9 +93,10 @@ public sealed class TransactionTests
         }
 
         Assert.True(checks.TryAdd(CheckOf(0, round: 3, WaitingChecks.MostMebibytes << 20)));
-        Assert.False(checks.TryAdd(CheckOf(1, round: 3)));
+        for (var id = 1; id < WaitingChecks.LeastChecks; id++) Assert.True(checks.TryAdd(CheckOf(id, round: 3)));
+        Assert.False(checks.TryAdd(CheckOf(Count, round: 3)));
         Assert.Equal(3, (await checks.TakeAsync(Ct)).Header.CommitLogOffset);
-        Assert.True(checks.TryAdd(CheckOf(1, round: 4)));
+        Assert.True(checks.TryAdd(CheckOf(Count, round: 4)));
 
         static WaitingCheck CheckOf(int id, int round, int bytes = 1)
         {

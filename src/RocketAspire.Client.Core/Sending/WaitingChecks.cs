@@ -9,12 +9,15 @@ internal sealed record WaitingCheck(
 
 /// <summary>The checks that wait for the checker, each transaction once.</summary>
 /// <remarks>
-/// A broker asks about all open transactions at once, and gives each up after a number of checks, answered or not. So only memory limits
-/// this queue. A later check replaces the waiting one, because Apache's broker has moved the message meanwhile.
+/// A broker asks about all open transactions at once, and gives each up after a number of checks, answered or not. So a fixed number would
+/// lose some. A later check replaces the waiting one, because Apache's broker has moved the message meanwhile.
 /// </remarks>
 internal sealed class WaitingChecks
 {
     public const int MostMebibytes = 64;
+
+    /// <summary>So many checks wait whatever their size, or a few large messages would fill the queue.</summary>
+    public const int LeastChecks = 2000;
 
     // An estimate for the properties and the header.
     private const int BytesBesideBody = 2048;
@@ -31,7 +34,8 @@ internal sealed class WaitingChecks
         lock (_gate)
         {
             var isRepeated = _latest.TryGetValue(key, out var earlier);
-            if (!isRepeated && _bytes >= MostMebibytes * 1024L * 1024) return false;
+            var isFull = _latest.Count >= LeastChecks && _bytes >= MostMebibytes * 1024L * 1024;
+            if (isFull && !isRepeated) return false;
             _bytes += BytesOf(check) - (earlier is null ? 0 : BytesOf(earlier));
             _latest[key] = check;
             return isRepeated || _turns.Writer.TryWrite(key);
