@@ -14,7 +14,7 @@ internal sealed class Comparison(Servers servers, int rounds, int warmupSeconds,
             foreach (var contestant in contestants) await contestant.MeasureRateAsync(warmupSeconds);
             for (var round = 1; round <= rounds; round++)
             {
-                // The order alternates, so that a drift of the machine favours nobody.
+                // The order alternates, so that a drift of the machine favours no contestant.
                 var inTurn = round % 2 == 1 ? contestants : Enumerable.Reverse(contestants);
                 foreach (var contestant in inTurn) await MeasureAsync(contestant, round);
             }

@@ -6,7 +6,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.EntityFrameworkCore.Tables;
 
-/// <summary>Gives each piece of background work a context of the application, in a scope of its own.</summary>
+/// <summary>Gives each piece of background work a context of the application. Only the relay keeps its scope for the next one.</summary>
 internal sealed class ContextSource(IServiceProvider services, Type type)
 {
     private readonly AsyncLocal<KeptContext?> _kept = new();

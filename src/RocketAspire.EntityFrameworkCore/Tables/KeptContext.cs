@@ -81,7 +81,7 @@ internal sealed class KeptContext : IAsyncDisposable
         return Remove()?.Services.DisposeAsync() ?? default;
     }
 
-    /// <summary>A connection that somebody else has opened stays open, and then goes with its context.</summary>
+    /// <summary>If the connection stays open, as one that the application has opened does, this disposes the context.</summary>
     private async Task DisconnectAsync(ContextScope scope)
     {
         // The next statement reports a broken connection.
