@@ -45,9 +45,6 @@ internal sealed class DeadLetterRun
 
     public required Func<StoredMessage, bool?>? WasResent { get; init; }
 
-    private Dictionary<(string Master, int Id), long> Done => _passed.ToDictionary(
-        static queue => queue.Key, queue => _unfinished[queue.Key] is { Count: > 0 } unfinished ? unfinished.Min : queue.Value);
-
     public async Task<(int Resent, int LeftOut)> RunAsync(IAsyncEnumerable<ExportedRecord> oldestFirst)
     {
         var isUnconfirmed = false;
@@ -81,6 +78,8 @@ internal sealed class DeadLetterRun
         return (_resent, _leftOut);
     }
 
+    private long DoneIn((string Master, int Id) queue) => _unfinished[queue].Count > 0 ? _unfinished[queue].Min : _passed[queue];
+
     private bool? IsResent(StoredMessage letter) => WasResent is null ? false : WasResent(letter);
 
     private async Task PassAsync(string master, StoredMessage letter, bool hasCopy)
@@ -88,23 +87,32 @@ internal sealed class DeadLetterRun
         if (BeforeEach is not null) await BeforeEach().ConfigureAwait(false);
         // A send may have failed during that wait.
         while (_sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
-        var (queue, offset, known) = ((master, letter.Record.QueueId), letter.Record.QueueOffset, IsResent(letter));
+        var queue = (master, letter.Record.QueueId);
+        var offset = letter.Record.QueueOffset;
+        var isResent = IsResent(letter);
         _unfinished[queue].Add(offset);
         _passed[queue] = offset + 1;
-        if (known == false && !hasCopy)
+        if (isResent == false && !hasCopy)
         {
             await _sends.AddAsync(master, letter).ConfigureAwait(false);
         }
         else
         {
             AfterEach?.Invoke(letter, false);
-            if (known is not null && !await _copies.MayBeUnconfirmedAsync().ConfigureAwait(false)) _unfinished[queue].Remove(offset);
+            var isFinished = isResent is not null && !await _copies.MayBeUnconfirmedAsync().ConfigureAwait(false);
+            if (isFinished) _unfinished[queue].Remove(offset);
         }
 
+        await MarkWhenDueAsync().ConfigureAwait(false);
+    }
+
+    private async Task MarkWhenDueAsync()
+    {
         // After a kill, only the index shows the copies that the offset doesn't cover.
         var isBlind = await _copies.IsBlindAsync().ConfigureAwait(false);
         while (isBlind ? !_sends.IsEmpty : _sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
-        var isDue = Done.Values.Sum() - _marked.Values.Sum() >= (isBlind ? 1 : MostUnmarked);
+        var unmarked = _marked.Sum(one => DoneIn(one.Key) - one.Value);
+        var isDue = unmarked >= (isBlind ? 1 : MostUnmarked);
         if (_revival.OpenCount >= MostOpen || (_revival.OpenCount == 0 && isDue)) await MarkAsync().ConfigureAwait(false);
     }
 
@@ -135,7 +143,8 @@ internal sealed class DeadLetterRun
     {
         await _revival.ConfirmAsync().ConfigureAwait(false);
         ReportSent();
-        var (topic, done) = (TopicNames.Dlq(_group), Done);
+        var topic = TopicNames.Dlq(_group);
+        var done = _passed.Keys.ToDictionary(static queue => queue, DoneIn);
         // A master that fails must not keep the others from their marks.
         await Task.WhenAll(done.Except(_marked).Select(one => _call.Admin.Groups
             .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, _call.Token))).ConfigureAwait(false);

@@ -136,7 +136,8 @@ internal sealed class WatchedContext(DbContext db)
     public void AnnounceCommit()
     {
         if (_rows is null || Providers.IsSqlite(db)) return;
-        var target = _transaction?.Saved.TryPeek(out var last) == true ? last.Message.Target : _rows.Targets.FirstOrDefault();
+        var target = _rows.Targets.FirstOrDefault();
+        if (_transaction is not null && _transaction.Saved.TryPeek(out var last)) target = last.Message.Target;
         target?.Signal.AnnounceCommit();
     }
 
