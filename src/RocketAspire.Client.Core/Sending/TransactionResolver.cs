@@ -118,7 +118,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         if (_options.TransactionChecker is null)
             Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, NoChecker);
         else if (!_checks.TryAdd(new(brokerAddress, check.BrokerName, check.Header, half)))
-            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{WaitingChecks.MostMebibytes} MiB of checks are already waiting");
+            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{WaitingChecks.MostMebibytes} MiB of checks are waiting");
     }
 
     public async ValueTask DisposeAsync()

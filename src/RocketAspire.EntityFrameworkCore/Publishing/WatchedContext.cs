@@ -136,9 +136,8 @@ internal sealed class WatchedContext(DbContext db)
     public void AnnounceCommit()
     {
         if (_rows is null || Providers.IsSqlite(db)) return;
-        var target = _rows.Targets.FirstOrDefault();
-        if (_transaction is not null && _transaction.Saved.TryPeek(out var last)) target = last.Message.Target;
-        target?.Signal.AnnounceCommit();
+        if (_transaction is not null && _transaction.Saved.TryPeek(out var last)) last.Message.Target?.Signal.AnnounceCommit();
+        else _rows.Targets.FirstOrDefault()?.Signal.AnnounceCommit();
     }
 
     public IEnumerable<DbContext> SavesBeforeCommitInMemory() => _rows?.SavesBeforeCommitInMemory() ?? [];
