@@ -3,7 +3,6 @@ using System.CommandLine.Help;
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Bench;
 

@@ -5,8 +5,7 @@ using RocketAspire.Bench.Yardstick;
 
 switch (args)
 {
-    // Scripts know CI's check by its former name.
-    case ["costs" or "yardstick"]:
+    case ["costs"]:
         return await MessageCosts.CheckAsync().ConfigureAwait(false);
     case ["against", var checkout]:
         return await Throughput.CompareAsync(checkout).ConfigureAwait(false);

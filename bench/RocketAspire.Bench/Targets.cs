@@ -1,6 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Bench;
 

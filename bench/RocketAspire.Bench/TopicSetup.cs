@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Bench;
 

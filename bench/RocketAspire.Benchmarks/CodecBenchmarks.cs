@@ -1,5 +1,6 @@
 using System.Buffers;
 using BenchmarkDotNet.Attributes;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -34,7 +35,7 @@ public class FrameCodecBenchmarks
     }
 
     [Benchmark]
-    public RemotingCommand ReadFrame()
+    public object ReadFrame()
     {
         ReadOnlySpan<byte> bytes = _frame;
         RemotingFrame.TryRead(ref bytes, out var command);
@@ -42,7 +43,7 @@ public class FrameCodecBenchmarks
     }
 
     [Benchmark]
-    public SendMessageRequestHeader ReadHeader()
+    public object ReadHeader()
     {
         SendMessageRequestHeader.TryRead(_request, out var header, out _);
         return header;

@@ -16,9 +16,9 @@ public abstract class StoreBenchmark
 
     private string _folder = "";
 
-    protected MessageStore Store { get; private set; } = null!;
+    private protected MessageStore Store { get; private set; } = null!;
 
-    protected void Open(ConfirmMode confirm)
+    private protected void Open(ConfirmMode confirm)
     {
         _folder = Directory.CreateTempSubdirectory("rocketaspire-bench-").FullName;
         var options = new StoreOptions

@@ -7,7 +7,7 @@ public sealed class CheckerFromMemory : CommonBug
 {
     [Fact]
     public Task A_transaction_that_is_open_when_its_broker_crashes_is_still_decided() =>
-        RocketMQChaos.RunAsync(new() { FirstSeed = 88, Seeds = 1, Faults = RocketMQFaults.All }, run => TestAsync(run, isCured: true));
+        RocketMQChaos.RunAsync(new() { Replay = ["LostEnd of Orders #3", "Failover of Orders #8"] }, run => TestAsync(run, isCured: true));
 
     protected override async Task TestAsync(RocketMQChaosRun run, bool isCured)
     {

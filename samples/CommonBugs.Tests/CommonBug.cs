@@ -6,7 +6,7 @@ namespace RocketAspire.Samples.CommonBugs;
 public abstract class CommonBug
 {
     internal static readonly int CuredSeeds = int.Parse(
-        Environment.GetEnvironmentVariable("CURED_SEEDS") ?? "16", CultureInfo.InvariantCulture);
+        Environment.GetEnvironmentVariable("CURED_SEEDS") ?? "20", CultureInfo.InvariantCulture);
 
     [Fact]
     public async Task The_bug_is_found_within_20_seeds()

@@ -10,7 +10,6 @@ internal sealed class BrokerListeners(RemotingServerOptions network, ILoggerFact
     private RequestDispatcher? _dispatcher;
     private RequestDispatcher? _vipDispatcher;
 
-    /// <summary>A connection to one of the ports ended.</summary>
     public event Action<RemotingConnection>? ConnectionClosed;
 
     /// <summary>Sets the processors. Call it before the first port opens.</summary>

@@ -24,7 +24,6 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
     public OffsetLowering? OffsetLowering { get; private init; }
 
     /// <param name="liveOptions">Decides between files and the group's log.</param>
-    /// <param name="store">Opened and recovered.</param>
     /// <param name="started">Takes what has to be stopped with the broker, before the store.</param>
     public static async Task<BrokerTables> OpenAsync(
         LiveOptions liveOptions, MessageStore store, IStorageDevice device, TimeProvider time, ILoggerFactory loggerFactory,

@@ -29,7 +29,7 @@ using RocketAspire.Store.Devices;
 namespace RocketAspire.Broker;
 
 /// <summary>A running broker: composes the parts, starts them in order and stops them in the opposite one.</summary>
-public sealed class EmbeddedBroker : IAsyncDisposable
+internal sealed class EmbeddedBroker : IAsyncDisposable
 {
     // VIP listeners take the traffic of old clients with the fast channel on.
     private const int VipPortDistance = 2;
@@ -108,7 +108,6 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// <summary>The names and the address by which clients know this broker.</summary>
     public BrokerAddress Address => _context.Address;
 
-    /// <summary>Where it listens.</summary>
     public IPEndPoint Endpoint { get; }
 
     /// <summary>Completes when the first name server has taken it.</summary>
@@ -117,10 +116,8 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// <summary>Topics, groups and offsets, for tests and for the process around it.</summary>
     public ReplicatedTables Tables { get; }
 
-    /// <summary>The consumers that are connected.</summary>
     public ConsumerGroupTable Consumers => _clients.Consumers;
 
-    /// <summary>Its part in replication.</summary>
     public IReplication Replication { get; }
 
     /// <summary>The same object on a master or a slave; null in a DLedger group.</summary>
@@ -134,7 +131,6 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// <summary>This node's status in its DLedger group; null in other groups.</summary>
     public RaftStatus? RaftStatus => _raft?.Status;
 
-    /// <summary>Its timed messages.</summary>
     public TimerMessageService Timers => _services.Timers;
 
     /// <summary>Why its disk keeps it from storing messages; null while it stores them.</summary>
@@ -142,7 +138,6 @@ public sealed class EmbeddedBroker : IAsyncDisposable
 
     public PendingWork Pending => field ??= new PendingWork(_context, Tables, _clients, _services, _pop, _lite);
 
-    /// <summary>The log.</summary>
     public MessageStore Store => _context.Store;
 
     /// <summary>

@@ -9,7 +9,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Broker;
 
 /// <summary>Shows a test what the broker and its consumer groups still have to do, and makes the broker do what is due.</summary>
-public sealed class PendingWork
+internal sealed class PendingWork
 {
     private const int ReadCount = 1000;
     private const int ReadBytes = 1024 * 1024;
@@ -31,7 +31,6 @@ public sealed class PendingWork
 
     public IEnumerable<InvisibleMessages> Invisible => _pop.Progress.Invisible().Concat(_lite.Invisible());
 
-    /// <summary>How many transactions each topic has that are not ended.</summary>
     public IEnumerable<KeyValuePair<string, long>> OpenTransactions =>
         _services.Transactions.Table.Open.ByTopic().Where(static open => open.Value > 0);
 

@@ -31,7 +31,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker;
 
-/// <summary>Every request that a broker answers, with the processor that answers it.</summary>
 internal sealed class RequestTable(
     BrokerContext context, ReplicatedTables tables, TableCommits commits, ConnectedClients clients, Measurements measurements,
     StoreServices services, Func<TableDelta, bool> storeAtFollower)
@@ -231,7 +230,7 @@ internal sealed class RequestTable(
         yield return new GetAllTopicConfigProcessor(topics);
         yield return Current(new GetTopicStatsInfoProcessor(topics, _store, _address, _rules));
         yield return new GetSystemTopicListFromBrokerProcessor(topics);
-        yield return new CleanUnusedTopicProcessor(services.Cleaner);
+        yield return new CleanExpiredConsumequeueProcessor(RequestCode.CleanUnusedTopic, services.Cleaner);
     }
 
     private IEnumerable<IRequestProcessor> Groups(LiteGroups liteGroups, ReportedOffsets reported)
@@ -266,7 +265,7 @@ internal sealed class RequestTable(
         yield return new GetBrokerHaStatusProcessor(replication as IMasterSlaveReplication);
         yield return new GetBrokerEpochCacheProcessor(_address, _liveOptions, _store);
         yield return new DeleteExpiredCommitLogProcessor(services.Cleaner);
-        yield return new CleanExpiredConsumequeueProcessor(services.Cleaner);
+        yield return new CleanExpiredConsumequeueProcessor(RequestCode.CleanExpiredConsumequeue, services.Cleaner);
         var coldReads = new ColdReadLimits(_liveOptions);
         yield return new UpdateColdDataFlowCtrConfigProcessor(coldReads);
         yield return new RemoveColdDataFlowCtrConfigProcessor(coldReads);

@@ -4,7 +4,6 @@ using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Cap;
 
-/// <summary>The keys that the transport reads in the client's sections.</summary>
 internal static class CapKeys
 {
     public static readonly ClientKeys Transport = new(typeof(RocketMQClientSettings), typeof(RocketMQCapOptions));

@@ -36,9 +36,7 @@ internal static class CapMessages
         };
     }
 
-    /// <param name="message">The received message, also of a producer without CAP.</param>
     /// <param name="name">The name of the subscription, for a message that has none.</param>
-    /// <param name="group">CAP's group, which receives the message.</param>
     /// <exception cref="InvalidDataException">The compressed body is damaged.</exception>
     /// <exception cref="JsonException">The property with the other headers is damaged.</exception>
     public static TransportMessage Read(RocketMQReceivedMessage message, string name, string group)

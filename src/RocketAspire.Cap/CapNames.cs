@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Cap;
 
-/// <summary>RocketMQ's names for those of CAP.</summary>
 internal static class CapNames
 {
     // A group's retry topic has the group's name behind a prefix, and brokers store no messages of longer topics.

@@ -2,10 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RocketAspire.Cap;
 
-/// <summary>Changes the services that CAP has registered.</summary>
 internal static class CapServices
 {
-    /// <summary>Puts a wrapper around the registered service, whether it is CAP's or the application's.</summary>
     public static void Wrap<T>(IServiceCollection services, Func<T, IServiceProvider, T> wrap)
         where T : class
     {

@@ -68,7 +68,6 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         configured.Apply(new(), options);
     }
 
-    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
     private static void MergeInto(
         RocketMQCapOptions options, List<RocketMQCapExtension> calls, List<CallChange<RocketMQCapOptions>> changes)
     {

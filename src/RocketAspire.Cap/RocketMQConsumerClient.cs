@@ -47,7 +47,6 @@ internal sealed class RocketMQConsumerClient(
 
     public Action<LogMessageEventArgs>? OnLogCallback { get; set; }
 
-    /// <summary>Completes when the client has been disposed.</summary>
     public Task Ended => _ended.Task;
 
     /// <summary>The running consumers, by the names that <see cref="RocketMQCapOptions.GroupName"/> gave their groups.</summary>

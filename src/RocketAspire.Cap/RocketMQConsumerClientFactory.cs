@@ -3,7 +3,6 @@ using DotNetCore.CAP.Transport;
 
 namespace RocketAspire.Cap;
 
-/// <summary>Creates a client for each of CAP's groups and consumer threads.</summary>
 internal sealed class RocketMQConsumerClientFactory(IServiceProvider services) : IConsumerClientFactory
 {
     private readonly ConcurrentDictionary<RocketMQConsumerClient, bool> _clients = new();

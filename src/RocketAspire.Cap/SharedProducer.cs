@@ -30,10 +30,8 @@ internal sealed class SharedProducer : IAsyncDisposable
         _producer = new(async () => await RocketMQProducer.StartAsync(Options).ConfigureAwait(false));
     }
 
-    /// <inheritdoc cref="GetAsync"/>
     public RocketMQProducerOptions Options => _options.Value;
 
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public Task<RocketMQProducer> GetAsync() => _producer.Value;
 
     public async ValueTask DisposeAsync()

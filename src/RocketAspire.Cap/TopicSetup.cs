@@ -12,7 +12,6 @@ internal sealed class TopicSetup(SharedProducer shared, IOptions<RocketMQCapOpti
 {
     /// <param name="ns">The namespace of the producer or consumer, which can also come from the cluster's address; null: none.</param>
     /// <param name="topic">The topic without its namespace.</param>
-    /// <exception cref="RocketMQException">No name server answers, or no master is available.</exception>
     public async Task CreateAsync(string? ns, string topic, CancellationToken cancellationToken)
     {
         var producer = await shared.GetAsync().ConfigureAwait(false);

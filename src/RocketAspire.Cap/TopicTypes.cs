@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Cap;
 

@@ -12,7 +12,6 @@ namespace RocketAspire.Cap;
 internal sealed class TransportService(
     IOptions<RocketMQCapOptions> options, MethodMatcherCache subscribers, RocketMQConsumerClientFactory clients) : IHostedService
 {
-    /// <exception cref="InvalidOperationException">A setting or a name can't be used; the message says what to change.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         try

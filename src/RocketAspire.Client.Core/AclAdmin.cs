@@ -1,6 +1,5 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
@@ -38,10 +37,16 @@ public sealed class AclAdmin
         return null;
     }
 
-    /// <summary>Creates or changes an account on each broker, including slaves, because each broker has its own file.</summary>
+    /// <summary>Creates or replaces an account on each broker, including slaves, because each broker has its own file.</summary>
     /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
     /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
-    public async Task CreateOrUpdateAccountAsync(CreateAccessConfigRequestHeader account, CancellationToken cancellationToken = default) =>
+    public Task CreateOrUpdateAccountAsync(AclAccountInfo account, string secretKey, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(account);
+        return CreateOrUpdateAccountAsync(CreateAccessConfigRequestHeader.Of(account, secretKey), cancellationToken);
+    }
+
+    internal async Task CreateOrUpdateAccountAsync(CreateAccessConfigRequestHeader account, CancellationToken cancellationToken) =>
         await OnEachNodeAsync(
                 $"account {account.AccessKey} was not changed on all brokers",
                 RequestCode.UpdateAndCreateAclConfig,

@@ -23,7 +23,6 @@ internal abstract class ClientScope
     /// <summary>Called while a host starts, for each consumer that joins in the background.</summary>
     public abstract void ExpectConsumer();
 
-    /// <summary>Called before a consumer joins its group.</summary>
     public abstract Task JoiningAsync(GroupSession session, CancellationToken cancellationToken);
 
     /// <summary>Calls a handler. <paramref name="group"/> includes its namespace.</summary>
@@ -31,7 +30,6 @@ internal abstract class ClientScope
         string group, IReadOnlyList<RocketMQReceivedMessage> messages, Func<CancellationToken, ValueTask<ConsumeResult>> handle,
         CancellationToken cancellationToken);
 
-    /// <summary>Called before a receiver returns messages to the application.</summary>
     public virtual void Received(string group, IReadOnlyList<RocketMQReceivedMessage> messages)
     {
     }
@@ -44,7 +42,6 @@ internal abstract class ClientScope
         OutgoingMessage message, Func<CancellationToken, ValueTask<SendResult>> send, CancellationToken cancellationToken) =>
         send(cancellationToken).AsTask();
 
-    /// <summary>Called at a <see cref="RocketMQCrashPoint"/>.</summary>
     public virtual void Mark(string name)
     {
     }

@@ -56,19 +56,19 @@ public static class ClientTelemetry
         "Messages whose handler failed or requested a retry."
     );
 
-    private static readonly LiveConsumers Live = new();
+    private static readonly List<GroupSession> Live = [];
 
     static ClientTelemetry()
     {
         Meter.CreateObservableGauge(
             "rocketmq.client.consumer.pending",
-            () => Live.Read(static queue => queue.Pending),
+            () => Read(static queue => queue.Pending),
             "{message}",
             "Fetched messages that are not finished."
         );
         Meter.CreateObservableGauge(
             "rocketmq.client.consumer.lag",
-            () => Live.Read(static queue => queue.Lag),
+            () => Read(static queue => queue.Lag),
             "{message}",
             "Messages of the queue that are not consumed, as of the last pull."
         );
@@ -78,42 +78,31 @@ public static class ClientTelemetry
         Source.HasListeners() || Sent.Enabled || SendDuration.Enabled || Consumed.Enabled || ProcessDuration.Enabled;
 
     /// <summary>The consumers and receivers of this process that have joined their groups.</summary>
-    internal static GroupSession[] Sessions => Live.All();
-
-    internal static void Add(GroupSession session) => Live.Add(session);
-
-    internal static void Remove(GroupSession session) => Live.Remove(session);
-
-    private sealed class LiveConsumers
+    internal static GroupSession[] Sessions
     {
-        private readonly Lock _gate = new();
-        private readonly List<GroupSession> _sessions = [];
-
-        public void Add(GroupSession session)
+        get
         {
-            lock (_gate) _sessions.Add(session);
-        }
-
-        public void Remove(GroupSession session)
-        {
-            lock (_gate) _sessions.Remove(session);
-        }
-
-        public GroupSession[] All()
-        {
-            lock (_gate) return [.. _sessions];
-        }
-
-        public IEnumerable<Measurement<long>> Read(Func<QueueGauge, long> value)
-        {
-            return All().SelectMany(session =>
-                session.Gauges.Select(queue => new Measurement<long>(
-                    value(queue),
-                    new KeyValuePair<string, object?>("messaging.consumer.group.name", session.Settings.Group),
-                    new KeyValuePair<string, object?>("messaging.destination.name", queue.Topic),
-                    new KeyValuePair<string, object?>("messaging.destination.partition.id", queue.Partition)
-                ))
-            );
+            lock (Live) return [.. Live];
         }
     }
+
+    internal static void Add(GroupSession session)
+    {
+        lock (Live) Live.Add(session);
+    }
+
+    internal static void Remove(GroupSession session)
+    {
+        lock (Live) Live.Remove(session);
+    }
+
+    private static IEnumerable<Measurement<long>> Read(Func<QueueGauge, long> value) =>
+        Sessions.SelectMany(session =>
+            session.Gauges.Select(queue => new Measurement<long>(
+                value(queue),
+                new KeyValuePair<string, object?>("messaging.consumer.group.name", session.Settings.Group),
+                new KeyValuePair<string, object?>("messaging.destination.name", queue.Topic),
+                new KeyValuePair<string, object?>("messaging.destination.partition.id", queue.Partition)
+            ))
+        );
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 

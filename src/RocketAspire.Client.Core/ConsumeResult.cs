@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 
@@ -95,10 +94,6 @@ public readonly record struct ConsumeResult
         ? throw new ArgumentOutOfRangeException(nameof(delay), delay, "must be from 0 to 12 h")
         : new(ConsumeAction.RetryLater) { RetryDelay = delay };
 
-    /// <summary>The former name of <see cref="RetryAtLevel"/>. The number is a delay level, not a time: 30 means 2 hours.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static ConsumeResult RetryAfter(int delayLevel) => RetryAtLevel(delayLevel);
-
     /// <summary>
     /// Retries the message like <see cref="RetryLater"/>, but after the delay of the given level. With the broker's default table, level 1
     /// is 1 second and level 18 is 2 hours. An orderly consumer ignores the level.
@@ -122,7 +117,6 @@ public readonly record struct ConsumeResult
     /// <summary>Returns how long the consumer itself holds the message back. The margin covers timers that end a tick early.</summary>
     internal TimeSpan PauseOr(TimeSpan usual) => RetryDelay + TimeSpan.FromMilliseconds(20) ?? usual;
 
-    /// <summary>Returns the result for one message of the call.</summary>
     internal ConsumeResult For(RocketMQReceivedMessage message) =>
         Unreadable?.GetValueOrDefault(message) is { } reason ? DeadLetterBecause(reason) : this;
 

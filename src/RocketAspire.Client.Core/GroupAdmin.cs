@@ -18,7 +18,7 @@ public sealed record GroupSummary(string Name, IReadOnlyDictionary<string, Subsc
 /// Lite topics that the group has begun to read.
 /// </param>
 /// <param name="ConsumeTps">Consumed messages per second over the last minute, summed over all brokers.</param>
-public sealed record GroupProgress(IReadOnlyList<KeyValuePair<Protocol.Bodies.MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
+public sealed record GroupProgress(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
 {
     /// <summary>The number of messages that the group has not consumed.</summary>
     public long Backlog => Queues.Sum(static pair => Math.Max(0, pair.Value.BrokerOffset - pair.Value.ConsumerOffset));
@@ -114,7 +114,6 @@ public sealed class GroupAdmin
         return all is null ? null : all with { Connections = [.. clients.Values] };
     }
 
-    /// <summary>Returns the group's connections to one broker, or null when there are none.</summary>
     internal async Task<ConsumerConnections?> GetConnectionsAtAsync(string brokerAddress, string group, CancellationToken cancellationToken)
     {
         var fields = new ConsumerGroupRequestHeader(group).ToExtFields();
@@ -128,7 +127,6 @@ public sealed class GroupAdmin
         };
     }
 
-    /// <summary>Returns the progress of all groups at one broker.</summary>
     internal async Task<ConsumeStatsList> GetAllProgressAsync(string brokerAddress, CancellationToken cancellationToken)
     {
         const int Code = RequestCode.GetBrokerConsumeStats;
@@ -150,13 +148,12 @@ public sealed class GroupAdmin
     internal Task<LiteGroupInfo> GetLiteInfoAsync(string brokerAddress, string group, CancellationToken cancellationToken) =>
         LiteGroupInfo.ReadAsync(_calls, brokerAddress, group, cancellationToken);
 
-    /// <summary>Sets whether the group's clients pull or pop a topic at one broker.</summary>
     internal Task SetRequestModeAsync(string brokerAddress, MessageRequestMode mode, CancellationToken cancellationToken) =>
         _calls.DemandAsync(brokerAddress, RequestCode.SetMessageRequestMode, null, cancellationToken, mode.Encode());
 
     /// <summary>Moves connected clients in one queue. A broker that resets only by time moves all queues to their start instead.</summary>
     internal Task ResetQueueAsync(
-        string brokerAddress, Protocol.Bodies.MessageQueue queue, string group, long offset, CancellationToken cancellationToken)
+        string brokerAddress, MessageQueue queue, string group, long offset, CancellationToken cancellationToken)
     {
         var header = new ResetOffsetRequestHeader(queue.Topic, group, 0, IsForce: true) { QueueId = queue.QueueId, Offset = offset };
         return _calls.DemandAsync(brokerAddress, RequestCode.InvokeBrokerToResetOffset, header.ToExtFields(), cancellationToken);
@@ -230,7 +227,7 @@ public sealed class GroupAdmin
     /// <exception cref="RocketMQBrokerNotFoundException">A broker group of the topic has no master. No offset has changed.</exception>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     /// <exception cref="RocketMQNotSupportedException">The group reads Lite topics at one of Apache's brokers.</exception>
-    public async Task<IReadOnlyDictionary<Protocol.Bodies.MessageQueue, long>> ResetOffsetsAsync(
+    public async Task<IReadOnlyDictionary<MessageQueue, long>> ResetOffsetsAsync(
         string topic, string group, DateTimeOffset? time, bool maySkip = true, CancellationToken cancellationToken = default)
     {
         var holders = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);

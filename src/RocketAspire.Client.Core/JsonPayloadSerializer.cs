@@ -92,8 +92,6 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
     internal static T Deserialize<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> typeInfo) =>
         Of(typeInfo) is { } serializer ? serializer.Deserialize<T>(body) : Read(body, typeInfo);
 
-    /// <exception cref="InvalidOperationException">Reading can't restore a part of the type.</exception>
-    /// <exception cref="NotSupportedException">The options don't know the type.</exception>
     internal void Check<T>()
     {
         if (ReadableTypes.ProblemOf(TypeInfo<T>(_options.Value.Given)) is { } problem)

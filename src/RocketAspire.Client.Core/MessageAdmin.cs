@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -242,13 +241,11 @@ public sealed class MessageAdmin
             : throw new RocketMQResponseException(address, code, answer.Code, "the messages in the response can't be read");
     }
 
-    /// <summary>Like <see cref="FindByKeyAsync"/>, for callers that report a cut themselves.</summary>
     internal Task<Limited<MessageRecord>> SearchKeyAsync(
         string topic, string key, DateTimeOffset? from, DateTimeOffset? to, int max = MostByKey,
         CancellationToken cancellationToken = default) =>
         SearchAsync(QueryOfKey(topic, key, from, to, max), cancellationToken);
 
-    /// <summary>Like <see cref="FindByUniqueIdAsync"/>, for callers that report a cut themselves.</summary>
     internal Task<Limited<MessageRecord>> SearchIdAsync(string topic, string uniqueId, CancellationToken cancellationToken) =>
         SearchAsync(QueryOfId(topic, uniqueId), cancellationToken);
 
@@ -256,7 +253,6 @@ public sealed class MessageAdmin
     internal Task<Limited<MessageRecord>> SearchAtAsync(string address, string topic, string id, CancellationToken cancellationToken) =>
         QueryAsync(address, QueryOfId(topic, id), cancellationToken);
 
-    /// <summary>Like <see cref="SearchAtAsync"/>, for checks that need only the newest copies.</summary>
     internal async Task<List<MessageRecord>> FindAtAsync(string address, string topic, string uniqueId, CancellationToken cancellationToken)
     {
         var (newest, _) = await SearchAtAsync(address, topic, uniqueId, cancellationToken).ConfigureAwait(false);
@@ -284,7 +280,6 @@ public sealed class MessageAdmin
         return new Limited<MessageRecord>(found).Map(static all => all.OrderByDescending(static one => one.StoreTimestamp));
     }
 
-    /// <summary>Asks the index of one broker.</summary>
     internal async Task<Limited<MessageRecord>> QueryAsync(
         string address, QueryMessageRequestHeader query, CancellationToken cancellationToken)
     {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -6,26 +5,11 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>
-/// Sends single pull requests to one queue of one broker. This is a low-level class: use <see cref="RocketMQConsumer"/> or
-/// <see cref="RocketMQLitePullConsumer"/>, which also assign queues and store progress.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MessagePuller(RocketMQConnection connection, string consumerGroup = MessagePuller.DefaultGroup)
+/// <summary>Sends single pull requests to one queue of one broker, and stores no progress.</summary>
+internal sealed class MessagePuller(RocketMQConnection connection, string consumerGroup = MessagePuller.DefaultGroup)
 {
-    /// <summary>The consumer group that is used when the constructor gets none.</summary>
     public const string DefaultGroup = "ROCKETASPIRE_CONSUMER";
 
-    /// <summary>Pulls up to <paramref name="maxMessages"/> messages, starting at the offset.</summary>
-    /// <param name="brokerAddress">The address of a master or slave as <c>ip:port</c>.</param>
-    /// <param name="offset">The position in the queue, in messages.</param>
-    /// <param name="maxMessages">The maximum number of messages. The default is 32.</param>
-    /// <param name="suspend">
-    /// How long the broker may hold the request while the queue has no messages. By default, it answers at once.
-    /// </param>
-    /// <param name="tags">The tags to receive, joined by <c>||</c>. The default, <c>*</c>, selects all messages.</param>
-    /// <exception cref="RocketMQResponseException">The broker refused the request, or its response is damaged.</exception>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="maxMessages"/> is less than 1.</exception>
     public ValueTask<PullResult> PullAsync(
         string brokerAddress,
         string topic,
@@ -37,19 +21,13 @@ public sealed class MessagePuller(RocketMQConnection connection, string consumer
         CancellationToken cancellationToken = default
     ) => PullAsync(brokerAddress, new MessageQueue(topic, "", queueId), offset, maxMessages, suspend, tags, cancellationToken);
 
-    /// <summary>
-    /// Pulls up to <paramref name="maxMessages"/> messages, starting at the offset. This overload also works through a proxy.
-    /// </summary>
     /// <param name="brokerAddress">The address of a master, a slave or a proxy as <c>ip:port</c>.</param>
     /// <param name="queue">The queue. A proxy forwards the request to the broker that it names.</param>
     /// <param name="offset">The position in the queue, in messages.</param>
-    /// <param name="maxMessages">The maximum number of messages. The default is 32.</param>
     /// <param name="suspend">
     /// How long the broker may hold the request while the queue has no messages. By default, it answers at once.
     /// </param>
     /// <param name="tags">The tags to receive, joined by <c>||</c>. The default, <c>*</c>, selects all messages.</param>
-    /// <exception cref="RocketMQResponseException">The broker refused the request, or its response is damaged.</exception>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="maxMessages"/> is less than 1.</exception>
     public async ValueTask<PullResult> PullAsync(
         string brokerAddress,
         MessageQueue queue,
@@ -85,8 +63,6 @@ public sealed class MessagePuller(RocketMQConnection connection, string consumer
         return Read(brokerAddress, answer);
     }
 
-    /// <summary>Reads the response to a pull.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request, or its response is damaged.</exception>
     internal static PullResult Read(string brokerAddress, RemotingCommand answer)
     {
         var status = answer.Code switch

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Headers;
@@ -6,29 +5,18 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>
-/// Sends single messages to one queue of one broker. This is a low-level class: use <see cref="RocketMQProducer"/>, which also selects
-/// queues and retries.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MessageSender(RocketMQConnection connection, string producerGroup = MessageSender.DefaultGroup)
+/// <summary>Sends single messages to one queue of one broker, without retries.</summary>
+internal sealed class MessageSender(RocketMQConnection connection, string producerGroup = MessageSender.DefaultGroup)
 {
-    /// <summary>The producer group that is used when the constructor gets none.</summary>
     public const string DefaultGroup = "ROCKETASPIRE_PRODUCER";
 
     private readonly UniqueKeyGenerator _ids = new(connection.Options.Time);
 
-    /// <summary>Whether bodies travel compressed.</summary>
     internal bool Compresses { get; init; }
 
-    /// <summary>Sends a message and waits for the broker's response.</summary>
     /// <param name="brokerAddress">The address of the broker group's master as <c>ip:port</c>.</param>
     /// <param name="queue">The queue; its topic must equal the message's topic.</param>
-    /// <param name="message">The message to send.</param>
     /// <param name="cancellationToken">Stops waiting; the broker may store the message nevertheless.</param>
-    /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
-    /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
-    /// <exception cref="RocketMQResponseException">The broker did not store it.</exception>
     public async ValueTask<SendResult> SendAsync(
         string brokerAddress,
         MessageQueue queue,
@@ -49,11 +37,7 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
     /// doesn't read.
     /// </summary>
     /// <param name="brokerAddress">The address of the broker group's master as <c>ip:port</c>.</param>
-    /// <param name="queue">The queue; its topic must equal the message's topic.</param>
-    /// <param name="message">The message to send.</param>
     /// <returns>The message's id (property UNIQ_KEY).</returns>
-    /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
-    /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     public async ValueTask<string> SendOnewayAsync(
         string brokerAddress,
         MessageQueue queue,

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using RocketAspire.Protocol.Input;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
@@ -84,8 +82,6 @@ public static class NameServerList
     }
 
     /// <summary>Separates account and TLS of a connection string with keys from its name servers. Another text stays as it is.</summary>
-    /// <exception cref="FormatException">The string has only one of the account's two keys.</exception>
-    /// <exception cref="InvalidDataException">The file of the trusted roots can't be used.</exception>
     internal static (string NameServers, AclCredentials? Account, TlsClient? Tls) Split(string connectionString)
     {
         if (!ConnectionKeys.AreIn(connectionString) || !ConnectionKeys.TryParse(connectionString, out var values, out _))

@@ -1,13 +1,7 @@
-using System.ComponentModel;
-using RocketAspire.Protocol.Messages;
-
 namespace RocketAspire.Client;
 
-/// <summary>The outcome of a pull request of <see cref="MessagePuller"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PullStatus
+internal enum PullStatus
 {
-    /// <summary>The broker returned messages.</summary>
     Found,
 
     /// <summary>The queue has no message at or after the offset yet.</summary>
@@ -21,13 +15,9 @@ public enum PullStatus
 }
 
 /// <summary>The result of a pull request of <see cref="MessagePuller"/>. Offsets count messages, not bytes.</summary>
-/// <param name="Status">Whether the broker returned messages, and why not otherwise.</param>
-/// <param name="NextBeginOffset">The offset at which the next pull should start.</param>
 /// <param name="MinOffset">The offset of the queue's oldest message.</param>
 /// <param name="MaxOffset">The offset after the queue's last message.</param>
-/// <param name="Messages">The messages. The list is empty unless the status is <see cref="PullStatus.Found"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PullResult(
+internal sealed record PullResult(
     PullStatus Status,
     long NextBeginOffset,
     long MinOffset,

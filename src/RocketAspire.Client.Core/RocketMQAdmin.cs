@@ -11,8 +11,8 @@ namespace RocketAspire.Client;
 /// or groups only warns too if that slave has the result already. Any other change that needs the master fails.
 /// Name servers forget a group whose nodes have all stopped, so name the groups of a change that must reach them.
 /// A call throws <see cref="RocketMQResponseException"/> if a node refuses it. If a node doesn't answer, it throws
-/// <see cref="Remoting.RemotingConnectException"/>, <see cref="Remoting.RemotingTimeoutException"/> or
-/// <see cref="Remoting.RemotingSendException"/>, which don't derive from <see cref="RocketMQException"/>.
+/// <see cref="RemotingConnectException"/>, <see cref="RemotingTimeoutException"/> or
+/// <see cref="RemotingSendException"/>, which don't derive from <see cref="RocketMQException"/>.
 /// </remarks>
 public sealed class RocketMQAdmin
 {
@@ -144,9 +144,9 @@ public sealed class RocketMQAdmin
     /// <summary>Returns the offset after the queue's last message. Offsets count messages, not bytes.</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <exception cref="RocketMQResponseException">The server refused the request.</exception>
-    /// <exception cref="Remoting.RemotingConnectException">The server can't be reached.</exception>
-    /// <exception cref="Remoting.RemotingTimeoutException">The server didn't answer in time.</exception>
-    /// <exception cref="Remoting.RemotingSendException">The connection closed before the response arrived.</exception>
+    /// <exception cref="RemotingConnectException">The server can't be reached.</exception>
+    /// <exception cref="RemotingTimeoutException">The server didn't answer in time.</exception>
+    /// <exception cref="RemotingSendException">The connection closed before the response arrived.</exception>
     public Task<long> GetMaxOffsetAsync(string brokerAddress, string topic, int queueId, CancellationToken cancellationToken = default) =>
         GetOffsetAsync(RequestCode.GetMaxOffset, brokerAddress, topic, queueId, cancellationToken);
 

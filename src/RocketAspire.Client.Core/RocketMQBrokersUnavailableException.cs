@@ -11,7 +11,7 @@ public sealed class RocketMQBrokersUnavailableException(Exception reason)
 
     public override bool IsTransient => true;
 
-    public override bool MayBeStored => !IsOfReceiver && InnerException is not Remoting.RemotingConnectException;
+    public override bool MayBeStored => !IsOfReceiver && InnerException is not RemotingConnectException;
 
     public override string Advice => IsOfReceiver
         ? "try again; a message that stays unsettled comes again after its invisible time"

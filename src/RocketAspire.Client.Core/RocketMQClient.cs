@@ -7,7 +7,6 @@ using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client;
 

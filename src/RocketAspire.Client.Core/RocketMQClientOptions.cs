@@ -1,7 +1,5 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 

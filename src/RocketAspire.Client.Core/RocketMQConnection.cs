@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
@@ -28,13 +27,13 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>Creates a connection to a cluster. Sockets are opened when the first request needs them.</summary>
     /// <param name="options">The name server addresses, timeouts and credentials.</param>
     /// <param name="loggerFactory">Creates the loggers. By default, nothing is logged.</param>
-    /// <param name="callbacks">The handlers for requests that brokers send to this client. By default, there are none.</param>
     /// <exception cref="ArgumentException">The options contain no name server.</exception>
-    public RocketMQConnection(
-        RocketMQClientOptions options,
-        ILoggerFactory? loggerFactory = null,
-        IEnumerable<IRequestProcessor>? callbacks = null
-    )
+    public RocketMQConnection(RocketMQClientOptions options, ILoggerFactory? loggerFactory = null)
+        : this(options, loggerFactory, callbacks: null)
+    {
+    }
+
+    internal RocketMQConnection(RocketMQClientOptions options, ILoggerFactory? loggerFactory, IEnumerable<IRequestProcessor>? callbacks)
     {
         if (options.NameServers.Count == 0) throw new ArgumentException("at least one name server is needed", nameof(options));
         Options = options;
@@ -99,7 +98,6 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>The name server addresses, each as <c>ip:port</c>.</summary>
     public IReadOnlyList<string> NameServers => Options.NameServers;
 
-    /// <summary>Returns how many connections to this address have ended.</summary>
     internal int ClosingsOf(string address) => _closings.TryGetValue(address, out var count) ? count : 0;
 
     /// <summary>
@@ -120,9 +118,8 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <exception cref="RemotingConnectException">The connection failed, and nothing was sent.</exception>
     /// <exception cref="RemotingTimeoutException">No response arrived in time.</exception>
     /// <exception cref="RemotingSendException">The connection closed before the response.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<RemotingCommand> AskAsync(
+    internal async ValueTask<RemotingCommand> AskAsync(
         string address,
         RemotingCommand request,
         CancellationToken cancellationToken,
@@ -186,7 +183,6 @@ public sealed class RocketMQConnection : IAsyncDisposable
         return request;
     }
 
-    /// <summary>Returns the address to which messages for a broker are sent.</summary>
     internal string SendAddress(string broker) => Port(broker, RequestCode.SendMessageV2);
 
     /// <inheritdoc cref="RemotingClient.FindSilent"/>
@@ -198,8 +194,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>Sends a request without waiting for a response. Waits only for the connection, or while the node doesn't read.</summary>
     /// <exception cref="RemotingConnectException">The connection failed, and nothing was sent.</exception>
     /// <exception cref="RemotingTimeoutException">The node didn't read the request in time.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public ValueTask TellAsync(string address, RemotingCommand request, CancellationToken cancellationToken) =>
+    internal ValueTask TellAsync(string address, RemotingCommand request, CancellationToken cancellationToken) =>
         TellExactlyAsync(Port(address, request.Code), request, cancellationToken);
 
     /// <summary>Like <see cref="TellAsync"/>, regardless of <see cref="RocketMQClientOptions.VipChannel"/>.</summary>
@@ -217,12 +212,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Like <see cref="AskAsync(string, RemotingCommand, CancellationToken, TimeSpan?)"/>, but throws for every error code.
-    /// </summary>
-    /// <exception cref="RocketMQResponseException">The response has another code than SUCCESS.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public async ValueTask<RemotingCommand> DemandAsync(string address, RemotingCommand request, CancellationToken cancellationToken)
+    internal async ValueTask<RemotingCommand> DemandAsync(string address, RemotingCommand request, CancellationToken cancellationToken)
     {
         var answer = await AskAsync(address, request, cancellationToken).ConfigureAwait(false);
         return answer.Code == ResponseCode.Success
@@ -231,13 +221,6 @@ public sealed class RocketMQConnection : IAsyncDisposable
     }
 
     /// <summary>Queries the name servers one after the other until one answers, starting with the last one that answered.</summary>
-    /// <param name="createRequest">Creates the request for each attempt.</param>
-    /// <exception cref="RocketMQNameServersUnavailableException">No name server answered.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public async ValueTask<RemotingCommand> AskNameServersAsync(Func<RemotingCommand> createRequest, CancellationToken cancellationToken) =>
-        (await AskAnyNameServerAsync(createRequest, cancellationToken).ConfigureAwait(false)).Answer;
-
-    /// <summary>Like <see cref="AskNameServersAsync"/>, but also returns the address of the name server.</summary>
     internal async ValueTask<(string Address, RemotingCommand Answer)> AskAnyNameServerAsync(
         Func<RemotingCommand> createRequest, CancellationToken cancellationToken)
     {

@@ -1,11 +1,8 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
@@ -138,7 +135,6 @@ public abstract record RocketMQEndpointOptions
     /// </summary>
     public AccessChannel AccessChannel { get; init; }
 
-    /// <summary>Observers of sends and deliveries.</summary>
     internal IReadOnlyList<IClientObserver> Observers { get; init; } = [];
 
     /// <summary>
@@ -149,7 +145,6 @@ public abstract record RocketMQEndpointOptions
     public RocketMQClient CreateClient() => (this with { Client = null }).OpenClient().Client;
 
     /// <summary>Returns the client to use. Owned: the caller must dispose it.</summary>
-    /// <exception cref="ArgumentException">The options contain neither name servers nor a client.</exception>
     internal (RocketMQClient Client, bool Owned) OpenClient(string? instanceName = null, int maxMessageBytes = 4 * 1024 * 1024)
     {
         if (Client is { } shared)
@@ -183,13 +178,11 @@ public abstract record RocketMQEndpointOptions
 
     /// <summary>Returns the value if it is greater than zero.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    protected static TimeSpan Positive(TimeSpan value, [CallerMemberName] string name = "") =>
+    private protected static TimeSpan Positive(TimeSpan value, [CallerMemberName] string name = "") =>
         value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(name, value, "must be positive");
 
     /// <summary>Returns the value if it is at least <paramref name="minimum"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than <paramref name="minimum"/>.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    protected static int AtLeast(int minimum, int value, [CallerMemberName] string name = "") =>
+    private protected static int AtLeast(int minimum, int value, [CallerMemberName] string name = "") =>
         value >= minimum ? value : throw new ArgumentOutOfRangeException(name, value, $"must be at least {minimum}");
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
@@ -56,7 +55,7 @@ public sealed class RocketMQResponseException(string address, int requestCode, i
     /// <summary>The protocol code of the request that failed. See <see cref="Protocol.Remoting.RequestCode"/>.</summary>
     public int RequestCode { get; } = requestCode;
 
-    /// <summary>The error code of the response. See <see cref="Protocol.Remoting.ResponseCode"/>.</summary>
+    /// <summary>The error code of the response. See <see cref="ResponseCode"/>.</summary>
     public int Code { get; } = code;
 
     /// <summary>The server's explanation of the error, or null if it gave none.</summary>

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
@@ -24,7 +23,6 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     private readonly TransactionRegistration? _registration;
     private readonly RequestReply _requests;
     private readonly MessageRecall _recall;
-    private readonly Member _member;
     private readonly MessageTracer? _tracer;
     private int _disposed;
 
@@ -46,7 +44,6 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         if (options.TransactionChecker is not null) _registration = new TransactionRegistration(Client, options, group, _logger);
         _requests = new RequestReply(Client, options, _packer, _dispatch);
         _recall = new MessageRecall(Client, options.Namespace, group);
-        _member = new Member(group, _transactions);
         Client.Heartbeats.HeartbeatCompleted += _dispatch.Faults.HeartbeatCompleted;
     }
 
@@ -66,7 +63,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     internal string? TransactionProblem => _registration?.Problem;
 
     /// <inheritdoc cref="Liveness.Heartbeats.RefusalOf"/>
-    internal RocketMQException? Refusal => Client.Heartbeats.RefusalOf(_member.Group, isConsumer: false);
+    internal RocketMQException? Refusal => Client.Heartbeats.RefusalOf(_transactions.Group, isConsumer: false);
 
     /// <summary>
     /// Creates a producer. It connects to brokers when it sends the first message, so an unreachable cluster is reported only then. With a
@@ -87,7 +84,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         var producer = new RocketMQProducer(options);
         try
         {
-            producer.Client.Groups.Add(producer._member);
+            producer.Client.Groups.Add(producer._transactions);
         }
         catch
         {
@@ -203,7 +200,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         var packed = _packer.Pack(message);
         packed.SysFlag |= MessageSysFlag.TransactionPrepared;
         packed.Properties.Add(new(MessageProperties.TransactionPrepared, "true"));
-        packed.Properties.Add(new(MessageProperties.ProducerGroup, _member.Group));
+        packed.Properties.Add(new(MessageProperties.ProducerGroup, _transactions.Group));
         _transactions.BeginLocal(packed.Id);
         try
         {
@@ -322,9 +319,9 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         if (_tracer is not null) await _tracer.DisposeAsync().ConfigureAwait(false);
         Client.Heartbeats.HeartbeatCompleted -= _dispatch.Faults.HeartbeatCompleted;
         if (_registration is not null) await _registration.DisposeAsync().ConfigureAwait(false);
-        Client.Groups.Remove(_member);
+        Client.Groups.Remove(_transactions);
         await _transactions.DisposeAsync().ConfigureAwait(false);
-        await Client.Heartbeats.UnregisterAsync(_member.Group, null, CancellationToken.None).ConfigureAwait(false);
+        await Client.Heartbeats.UnregisterAsync(_transactions.Group, null, CancellationToken.None).ConfigureAwait(false);
         if (_ownsClient) await Client.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -365,11 +362,4 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     internal RocketMQMessage BeforeStoring(RocketMQMessage message) => SendInterception.BeforeStoring(_options, message, _logger);
 
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
-
-    private sealed class Member(string group, TransactionResolver transactions) : IProducerMember
-    {
-        public string Group => group;
-
-        public void CheckTransaction(TransactionCheck check) => transactions.EnqueueCheck(check);
-    }
 }

@@ -68,7 +68,6 @@ public static class RocketMQProducerExtensions
         };
     }
 
-    /// <exception cref="ArgumentException">The payload is null, or its type lacks the attribute.</exception>
     internal static string TopicOf<T>(T payload)
     {
         var type = payload?.GetType() ?? throw new ArgumentNullException(nameof(payload));

@@ -20,8 +20,6 @@ public sealed class RocketMQReceivedMessage
     private bool _unpacked;
     private long _weight;
 
-    /// <param name="record">The record as the broker sent it.</param>
-    /// <param name="brokerName">The broker group of the queue.</param>
     /// <param name="ns">The namespace to remove from the topic's name; null: none.</param>
     /// <param name="asked">The queue of the pull, which its messages share.</param>
     /// <param name="group">The reading group, which the name of a pop retry topic doesn't reveal.</param>

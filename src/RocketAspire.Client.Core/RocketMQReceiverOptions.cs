@@ -64,7 +64,6 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
     /// </summary>
     public DateTimeOffset? ConsumeFromTime { get; init; }
 
-    /// <exception cref="ArgumentException">The options contradict each other.</exception>
     internal void Check()
     {
         IgnoredOptions.CheckStart(ConsumeFromWhere, ConsumeFromTime);

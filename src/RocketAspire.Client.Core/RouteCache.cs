@@ -1,18 +1,12 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>
-/// Caches the routes of topics for producers and consumers. It refreshes old routes, and keeps using them while no name server answers.
-/// Applications can query routes with <see cref="RocketMQAdmin"/>.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RouteCache(RocketMQConnection connection)
+/// <summary>Caches the routes of topics. It refreshes old routes, and keeps using them while no name server answers.</summary>
+internal sealed class RouteCache(RocketMQConnection connection)
 {
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly RouteQuery _query = new(connection);
@@ -23,7 +17,6 @@ public sealed class RouteCache(RocketMQConnection connection)
     /// <summary>Raised when no name server answers, and the cache returns an old route.</summary>
     internal event Action<Exception>? Unanswered;
 
-    /// <summary>The number of cached topics.</summary>
     internal int Count => _entries.Count;
 
     /// <summary>Returns the route, or null when no name server has one.</summary>
@@ -77,9 +70,6 @@ public sealed class RouteCache(RocketMQConnection connection)
         Answered?.Invoke(topic, route);
     }
 
-    /// <summary>Removes the topic's route, so that the next call queries it.</summary>
-    public void Forget(string topic) => _entries.TryRemove(topic, out _);
-
     private bool IsOld(Entry entry) => connection.Options.Time.GetElapsedTime(entry.AskedAt) >= connection.Options.RouteMaxAge;
 
     private async Task<TopicRouteData?> AskAsync(string topic, TopicRouteData? known)
@@ -92,7 +82,6 @@ public sealed class RouteCache(RocketMQConnection connection)
     internal static RemotingCommand RouteRequest(string topic) => RemotingCommand.CreateRequest(
         RequestCode.GetRouteinfoByTopic, new() { { "topic", topic }, { "acceptStandardJsonOnly", true } });
 
-    /// <exception cref="RocketMQResponseException">The response contains neither a route nor TOPIC_NOT_EXIST.</exception>
     internal static TopicRouteData? ReadRoute(RemotingCommand answer, string address) => answer.Code switch
     {
         ResponseCode.Success => ResponseBody.Read(address, RequestCode.GetRouteinfoByTopic, answer, TopicRouteData.Decode),

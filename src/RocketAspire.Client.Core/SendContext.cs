@@ -21,7 +21,6 @@ public sealed class SendContext(string group, IReadOnlyList<RocketMQMessage> mes
     /// </summary>
     public IDictionary<object, object?> Items { get; } = new Dictionary<object, object?>();
 
-    /// <summary>The properties that interceptors have set.</summary>
     internal HashSet<string> SetNames => field ??= new(StringComparer.Ordinal);
 
     /// <summary>Sets a property of all messages. Only calls in <see cref="ISendInterceptor.BeforeSend"/> have an effect.</summary>

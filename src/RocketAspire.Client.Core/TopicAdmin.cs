@@ -72,11 +72,11 @@ public sealed class TopicAdmin
     /// <summary>Returns the topics of all brokers, ordered by name.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A name server or broker refused the request.</exception>
-    /// <exception cref="Remoting.RemotingConnectException">
+    /// <exception cref="RemotingConnectException">
     /// No broker of a broker group can be reached. See <see cref="RocketMQAdmin.WithGaps"/>.
     /// </exception>
-    /// <exception cref="Remoting.RemotingTimeoutException">No broker of a broker group answered in time.</exception>
-    /// <exception cref="Remoting.RemotingSendException">
+    /// <exception cref="RemotingTimeoutException">No broker of a broker group answered in time.</exception>
+    /// <exception cref="RemotingSendException">
     /// A broker's connection closed, and no other broker of its group answered.
     /// </exception>
     public async Task<IReadOnlyList<TopicSummary>> ListAsync(CancellationToken cancellationToken = default)
@@ -171,7 +171,7 @@ public sealed class TopicAdmin
     /// topic.
     /// </summary>
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
-    public async Task<IReadOnlyList<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> GetStatusAsync(
+    public async Task<IReadOnlyList<KeyValuePair<MessageQueue, TopicOffset>>> GetStatusAsync(
         string topic,
         CancellationToken cancellationToken = default
     )
@@ -193,7 +193,7 @@ public sealed class TopicAdmin
     /// <summary>
     /// Most brokers list only the write queues, although a topic that has shrunk keeps messages in its further read queues.
     /// </summary>
-    internal async Task<List<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> StatusAtAsync(
+    internal async Task<List<KeyValuePair<MessageQueue, TopicOffset>>> StatusAtAsync(
         BrokerEndpoint node, string topic, int readQueues, CancellationToken cancellationToken)
     {
         TopicStatsTable table;

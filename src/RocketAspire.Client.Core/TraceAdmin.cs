@@ -28,7 +28,6 @@ public sealed class TraceAdmin
         CancellationToken cancellationToken = default
     ) => _messages.WarnIfCutAsync(traceTopic, SearchAsync(idOrKey, from, to, traceTopic, cancellationToken));
 
-    /// <summary>Like <see cref="FindAsync"/>, for callers that report a cut themselves.</summary>
     internal async Task<Limited<MessageTrace>> SearchAsync(
         string idOrKey, DateTimeOffset? from, DateTimeOffset? to, string traceTopic, CancellationToken cancellationToken)
     {

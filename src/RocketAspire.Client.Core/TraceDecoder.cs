@@ -1,13 +1,9 @@
 using System.Globalization;
 using System.Text;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client;
 
-/// <summary>
-/// Decodes the messages of a trace topic into trace events. It skips unknown and damaged lines. To look up the trace of a message, use
-/// <see cref="TraceAdmin.FindAsync"/>.
-/// </summary>
+/// <summary>Decodes the messages of a trace topic into trace events. It skips unknown and damaged lines.</summary>
 /// <remarks>
 /// Format:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/client/src/main/java/org/apache/rocketmq/client/trace/TraceDataEncoder.java
@@ -19,7 +15,7 @@ namespace RocketAspire.Client;
 /// Recall         time region group topic id success
 /// </code>
 /// </remarks>
-public static class TraceDecoder
+internal static class TraceDecoder
 {
     private const char Field = '\u0001';
     private const char Line = '\u0002';
@@ -45,10 +41,6 @@ public static class TraceDecoder
         }
     }
 
-    /// <summary>
-    /// Decodes the events in the body of a trace message, and skips unknown and damaged lines. Each line ends with U+0002, and U+0001
-    /// separates its fields.
-    /// </summary>
     /// <param name="body">The uncompressed body as UTF-8 text.</param>
     public static IReadOnlyList<TraceEvent> Decode(ReadOnlySpan<byte> body)
     {

@@ -1,6 +1,5 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
@@ -70,8 +69,8 @@ public sealed class UserAdmin
 
     /// <summary>Returns a user and its policies from the first broker that answers, or null when the broker has no such user.</summary>
     /// <exception cref="RocketMQException">No broker is registered, or all brokers failed and the last one refused the request.</exception>
-    /// <exception cref="Remoting.RemotingConnectException">All brokers failed, and the last one can't be reached.</exception>
-    /// <exception cref="Remoting.RemotingTimeoutException">All brokers failed, and the last one didn't answer in time.</exception>
+    /// <exception cref="RemotingConnectException">All brokers failed, and the last one can't be reached.</exception>
+    /// <exception cref="RemotingTimeoutException">All brokers failed, and the last one didn't answer in time.</exception>
     public async Task<(UserInfo User, AclInfo? Policies)?> FindAsync(string username, CancellationToken cancellationToken = default)
     {
         var view = await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false);

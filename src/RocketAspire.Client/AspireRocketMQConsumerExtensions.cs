@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
@@ -170,7 +169,6 @@ public static class AspireRocketMQConsumerExtensions
     /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
     /// <param name="configureOptions">Returns a changed copy of the options. Use it for options without a setting.</param>
     /// <exception cref="ArgumentException">The connection name or the group is null or blank.</exception>
-    [OverloadResolutionPriority(-1)]
     public static void AddRocketMQBatchConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
         this IHostApplicationBuilder builder,
         string connectionName,

@@ -23,11 +23,8 @@ public static class AspireRocketMQReceiverExtensions
         string connectionName,
         Action<RocketMQReceiverSettings>? configureSettings = null,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configureOptions = null
-    )
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddRocketMQReceiver(builder.Configuration, connectionName, configureSettings, configureOptions);
-    }
+    ) => AspireRocketMQExtensions.ServicesOf(builder)
+        .AddRocketMQReceiver(builder.Configuration, connectionName, configureSettings, configureOptions);
 
     /// <summary>
     /// Registers a <see cref="RocketMQReceiver"/> as a keyed singleton, so that an application can have several receivers.
@@ -39,9 +36,6 @@ public static class AspireRocketMQReceiverExtensions
         string name,
         Action<RocketMQReceiverSettings>? configureSettings = null,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configureOptions = null
-    )
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddKeyedRocketMQReceiver(builder.Configuration, name, configureSettings, configureOptions);
-    }
+    ) => AspireRocketMQExtensions.ServicesOf(builder)
+        .AddKeyedRocketMQReceiver(builder.Configuration, name, configureSettings, configureOptions);
 }

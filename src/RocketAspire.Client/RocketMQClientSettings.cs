@@ -3,8 +3,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.DependencyInjection;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
@@ -142,7 +140,6 @@ public class RocketMQClientSettings
     public void ReadFrom(IConfiguration configuration, string connectionName) =>
         Registration.Fill(this, configuration, connectionName, static (from, to) => from.Bind(to));
 
-    /// <exception cref="InvalidOperationException">The connection string is missing or wrong; the message says where to set it.</exception>
     internal IReadOnlyList<string> NameServers()
     {
         if (string.IsNullOrWhiteSpace(ConnectionString) && BuildStep.IsRunning) return [BuildStep.NoNameServer];
@@ -176,7 +173,6 @@ public class RocketMQClientSettings
             _ => $". The connection strings that exist are {string.Join(", ", OtherNames)}",
         };
 
-    /// <exception cref="InvalidOperationException">Only one of AccessKey and SecretKey is set.</exception>
     internal AclCredentials? Credentials() =>
         (AccessKey, SecretKey) switch
         {
@@ -186,7 +182,6 @@ public class RocketMQClientSettings
                 + $"({ConfigurationHint})"),
         };
 
-    /// <exception cref="InvalidOperationException">The settings contradict each other, or a certificate can't be used.</exception>
     internal TlsClient? Tls(ILoggerFactory? logs)
     {
         var restriction = TlsTrustCertPath is not null ? nameof(TlsTrustCertPath) : _tlsCheckName is true ? nameof(TlsCheckName) : null;

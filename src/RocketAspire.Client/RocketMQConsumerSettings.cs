@@ -139,7 +139,6 @@ public sealed class RocketMQSubscriptionSettings
     /// <summary>It comes from the configuration or a connection string, and so describes the whole group instead of one handler.</summary>
     internal bool IsDeclared { get; set; }
 
-    /// <exception cref="InvalidOperationException">The type of the expression is unknown.</exception>
     internal TopicSubscription ToSubscription() =>
         ExpressionType.ToUpperInvariant() switch
         {

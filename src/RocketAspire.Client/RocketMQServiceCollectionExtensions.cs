@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using RocketAspire.Client;
@@ -111,7 +110,6 @@ public static class RocketMQServiceCollectionExtensions
     /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
     /// <param name="configureOptions">Returns a changed copy of the options. Use it for options without a setting.</param>
     /// <exception cref="ArgumentException">The connection name or the group is null or blank.</exception>
-    [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddRocketMQConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
         this IServiceCollection services,
         IConfiguration configuration,

@@ -18,7 +18,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Console;
 
-/// <summary>Configures and runs the web application.</summary>
 public static class ConsoleApp
 {
     private const string SecurityPolicy =
@@ -29,12 +28,7 @@ public static class ConsoleApp
     {
         if (args is [PasswordCommand.Name, .. var rest])
             return PasswordCommand.Run(rest, System.Console.In, System.Console.Out, System.Console.Error);
-        if (ConsoleSwitches.AsksForHelp(args))
-        {
-            await System.Console.Out.WriteLineAsync(ConsoleSwitches.Usage).ConfigureAwait(false);
-            return 0;
-        }
-
+        if (ConsoleSwitches.AsksForHelp(args)) return ConsoleSwitches.PrintHelp();
         var switches = ConsoleSwitches.Read(args, out var problem);
         var builder = CreateBuilder(switches);
         if (problem is not null || ConsoleOptions.Read(builder.Configuration, out problem) is not { } options)

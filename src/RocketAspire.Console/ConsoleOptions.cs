@@ -4,18 +4,15 @@ using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Cluster;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console;
 
-/// <summary>The settings that the console reads when it starts.</summary>
 public sealed record ConsoleOptions
 {
     public const string DefaultUrl = "http://127.0.0.1:8082";
 
-    /// <summary>The name of the cluster of <see cref="NameServers"/> in this console.</summary>
     public const string FirstCluster = "default";
 
     /// <summary>Name servers as <c>ip:port</c>.</summary>
@@ -39,7 +36,6 @@ public sealed record ConsoleOptions
     /// <summary>The saved context of <c>rocketmq console</c>, whose remembered broker groups the console shares.</summary>
     internal (string? Folder, string Name)? Context { get; init; }
 
-    /// <summary>The address at which the console listens.</summary>
     public string Url { get; init; } = DefaultUrl;
 
     /// <summary>An address of the console that other machines can reach; null when it has none.</summary>
@@ -54,7 +50,6 @@ public sealed record ConsoleOptions
     /// <summary>The account that signs requests to the cluster; null: requests are not signed.</summary>
     public AclCredentials? Credentials { get; init; }
 
-    /// <summary>TLS towards name servers and brokers.</summary>
     public bool Tls { get; init; }
 
     /// <summary>Checks the root and the name of a node's certificate.</summary>
@@ -87,13 +82,11 @@ public sealed record ConsoleOptions
     /// <summary>The file that remembers which users were removed; null without a login or a data folder.</summary>
     public string? RemovalsFile => DataFolder is null || Auth is null ? null : Path.Combine(DataFolder, $"users-{HashOf(Auth)}");
 
-    /// <summary>The console hides and refuses changes.</summary>
     public bool ReadOnly { get; init; }
 
     /// <summary>The time between two polls of the cluster. One poller serves all pages.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Reads switches, environment and appsettings.json.</summary>
     /// <param name="configuration"><c>namesrv</c>, <c>urls</c>, <c>read-only</c>, <c>auth</c>, <c>account</c>, <c>access-key</c>,
     /// <c>secret-key</c>, <c>public-url</c>, <c>proxies</c>, <c>tls</c>, <c>vip</c>, <c>data</c>, <c>settings</c>, <c>poll</c>
     /// (seconds).</param>
@@ -212,8 +205,10 @@ public sealed record ConsoleOptions
         {
             try
             {
-                if (ToolsFile.Read(File.ReadAllBytes(file), out _) is { } account) return account;
-                problem = $"--account: {file} has not both of the lines accessKey: NAME and secretKey: SECRET";
+                if (ToolsFile.Read(EditedFile.ReadBytes(file, ToolsFile.MaxBytes), out var why) is { } account) return account;
+                problem = why is null
+                    ? $"--account: {file} has not both of the lines accessKey: NAME and secretKey: SECRET"
+                    : $"--account: {file}: {why}";
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

@@ -1,7 +1,7 @@
 namespace RocketAspire.Faults;
 
 /// <summary>What a <see cref="FaultyDevice"/> does at the moment. Changes count from the next call on.</summary>
-public sealed class DiskFaults
+internal sealed class DiskFaults
 {
     private volatile int _slowMs;
     private volatile bool _isFull;
@@ -21,7 +21,6 @@ public sealed class DiskFaults
         set => _isFull = value;
     }
 
-    /// <summary>Each flush fails.</summary>
     public bool FailsFlush
     {
         get => _failsFlush;

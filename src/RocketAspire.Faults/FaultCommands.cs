@@ -25,7 +25,7 @@ namespace RocketAspire.Faults;
 /// A peer is named as its group does: a DLedger node by dLegerSelfId, a master or slave by brokerId, a name server by "namesrv". "*" leaves
 /// the name servers out.
 /// </remarks>
-public sealed class FaultCommands(FaultSeams seams)
+internal sealed class FaultCommands(FaultSeams seams)
 {
     /// <summary>Asks what is in force.</summary>
     public const string Question = """{"status":true}""";

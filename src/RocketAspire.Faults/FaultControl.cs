@@ -9,7 +9,7 @@ namespace RocketAspire.Faults;
 /// Takes <see cref="FaultCommands"/> on a Unix socket that only this user may open. There is none unless the node was started with fault
 /// control.
 /// </summary>
-public sealed class FaultControl : IAsyncDisposable
+internal sealed class FaultControl : IAsyncDisposable
 {
     public const string SocketName = "fault.sock";
 
@@ -34,7 +34,6 @@ public sealed class FaultControl : IAsyncDisposable
 
     /// <summary>Opens the socket; one that a killed process left is replaced, so the caller must hold the store's lock.</summary>
     /// <param name="path">The system takes about a hundred bytes at most.</param>
-    /// <param name="seams">What the commands change.</param>
     /// <param name="logger">Logs each command except the query for the active faults.</param>
     /// <exception cref="IOException">The socket can't be had; one line says why.</exception>
     public static FaultControl Start(string path, FaultSeams seams, ILogger logger)

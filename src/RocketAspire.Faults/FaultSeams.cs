@@ -11,7 +11,7 @@ namespace RocketAspire.Faults;
 /// Faults take effect where the real system has them. Connections of clients are never cut, and a broker without <c>--fault-control</c>
 /// loads none of this.
 /// </remarks>
-public sealed class FaultSeams
+internal sealed class FaultSeams
 {
     private readonly ShiftedTimeProvider _time;
 
@@ -41,7 +41,6 @@ public sealed class FaultSeams
         set => _time.Offset = value;
     }
 
-    /// <summary>Starts a broker behind these seams.</summary>
     public async Task<EmbeddedBroker> StartBrokerAsync(BrokerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         EmbeddedBroker? node = null;

@@ -3,8 +3,7 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Faults;
 
-/// <summary>A disk that is slow, full or unable to flush when it is told to be.</summary>
-public sealed class FaultyDevice(IStorageDevice inner, DiskFaults faults) : IStorageDevice
+internal sealed class FaultyDevice(IStorageDevice inner, DiskFaults faults) : IStorageDevice
 {
     public bool FileExists(string path) => inner.FileExists(path);
 

@@ -9,7 +9,7 @@ namespace RocketAspire.Faults;
 /// The network between nodes, with rules that partition peers, break connections, or delay, drop or duplicate data. Without rules it
 /// changes nothing.
 /// </summary>
-public sealed class FaultyNetwork(TimeProvider time) : IPeerNetwork
+internal sealed class FaultyNetwork(TimeProvider time) : IPeerNetwork
 {
     /// <summary>A rule for every peer but name servers.</summary>
     public const string AllPeers = "*";
@@ -22,18 +22,15 @@ public sealed class FaultyNetwork(TimeProvider time) : IPeerNetwork
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Random _random = new(1);
 
-    /// <summary>The rules in force, by peer.</summary>
     public IReadOnlyDictionary<string, PeerFaults> Rules => _rules;
 
     internal TimeProvider Time => time;
 
-    /// <summary>Losses and repeats are drawn anew from this seed.</summary>
     public void Seed(int seed)
     {
         lock (_changing) _random = new Random(seed);
     }
 
-    /// <summary>Changes one peer's rule, or that of <see cref="AllPeers"/>.</summary>
     public void Change(string peer, Func<PeerFaults, PeerFaults> change)
     {
         lock (_changing)
@@ -50,7 +47,6 @@ public sealed class FaultyNetwork(TimeProvider time) : IPeerNetwork
         }
     }
 
-    /// <summary>Takes away one peer's rule, or all.</summary>
     public void Heal(string? peer = null)
     {
         lock (_changing)

@@ -4,7 +4,7 @@ namespace RocketAspire.Faults;
 /// A wall clock that is wrong by so much. Timestamps and timers, which measure durations, go on as before, as they do when a machine's
 /// clock is set.
 /// </summary>
-public sealed class ShiftedTimeProvider(TimeProvider inner) : TimeProvider
+internal sealed class ShiftedTimeProvider(TimeProvider inner) : TimeProvider
 {
     private long _offsetTicks;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Engines;
@@ -9,7 +10,6 @@ using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
@@ -43,7 +43,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private readonly List<(int Place, string Key, ParameterResource Value, string? Broker)> _parameterSettings = [];
 
     // Nothing of a cluster that is written down starts here: its nodes are placed when that is done.
-    private readonly bool _runs;
     private RocketMQSettings _settings;
     private RocketMQSettingException? _settingsProblem;
     private RocketMQSettingException? _engineProblem;
@@ -67,9 +66,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         // A wrong setting must not turn a wish to publish into a run, for whose end a pipeline would wait.
         var isPublished = Publisher.Switch is not null
             || (_settingsProblem is not null && ClusterRequest.AsksToPublish(app, cluster.Resource));
-        _runs = !isPublished && !app.ExecutionContext.IsPublishMode;
+        Runs = !isPublished && !app.ExecutionContext.IsPublishMode;
         Engine = NodeEngine.Create(app, _settings with { Engine = ClusterEngine.Embedded });
-        if (_runs) ChooseEngine();
+        if (Runs) ChooseEngine();
         _ports = new ClusterPorts(app, _settings, request.HasOwnPorts);
         _console = new WebConsole(cluster, () => _ports.Offset);
         _plan = Named(_settings.Topology ?? ClusterPlan.DefaultTopology);
@@ -88,12 +87,11 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public ClusterTopology? Planned { get; private set; }
 
     /// <summary>False when the cluster is to be published.</summary>
-    public bool Runs => _runs;
+    public bool Runs { get; }
 
     public string Name => _cluster.Resource.Name;
 
-    /// <summary>The topics file that the settings name; null: none.</summary>
-    public string? TopicsPath => _settings.Get(ClusterOptions.Topics);
+    public string? TopicsPath => _settings.TopicsPath;
 
     /// <summary>The keys of the broker settings whose values come from secret parameters.</summary>
     public IEnumerable<string> SecretSettings => _plan.SecretSettings;
@@ -128,7 +126,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     public ClusterPlan Finished => _plan.With(_settings) with
     {
-        IsDataTemporary = _runs && _cluster.Resource.IsDataTemporary,
+        IsDataTemporary = Runs && _cluster.Resource.IsDataTemporary,
         Topics = [.. _cluster.Resource.Declared.OfType<RocketMQTopicResource>().Select(static topic => topic.Declaration)],
         ConsumerGroups = [.. _cluster.Resource.Declared.OfType<RocketMQConsumerGroupResource>().Select(static group => group.Declaration)],
     };
@@ -137,7 +135,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     public static ClusterBuilder Of(RocketMQClusterResource cluster) => cluster.Annotations.OfType<ClusterBuilder>().Single();
 
-    /// <exception cref="RocketMQSettingException">A setting is wrong, and the AppHost is there for its clusters.</exception>
     public static IResourceBuilder<RocketMQClusterResource> Add(IDistributedApplicationBuilder app, string name)
     {
         var cluster = app.AddResource(new RocketMQClusterResource(name)).WithIconName("MailMultiple").WithTypeLabel("RocketMQ")
@@ -145,7 +142,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         var builder = new ClusterBuilder(app, cluster);
         cluster.WithAnnotation(builder);
         HostTask.AddTo(app.Services);
-        if (!builder._runs)
+        if (!builder.Runs)
         {
             ClusterStart.AttachForPublishing(cluster);
             return app.ExecutionContext.IsPublishMode ? ClusterPipeline.Attach(cluster) : PublishCommand.Attach(cluster);
@@ -175,7 +172,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         List<GivenSetting> chosen =
             [.. from one in options where one.Value is not null select new GivenSetting(one.Option.Name, call, one.Value!)];
         Publisher.Choices.AddOfRuns(call, chosen);
-        if (!_runs || _settingsProblem is not null) return;
+        if (!Runs || _settingsProblem is not null) return;
         // The tag of RunAsContainer wins over the pinned release, in whichever order they come.
         _chosen.RemoveAll(one => one.Shown == call && call == PublishChoices.ReleaseCall);
         _chosen.InsertRange(call == PublishChoices.ReleaseCall ? 0 : _chosen.Count, chosen);
@@ -195,7 +192,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseExisting(ExistingCluster existing)
     {
         _cluster.Resource.Existing = existing;
-        if (!_runs) PublishedConnection.Remove(_cluster);
+        if (!Runs) PublishedConnection.Remove(_cluster);
         Plan();
     }
 
@@ -221,7 +218,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseDataPath(string path, string? volume = null)
     {
         Publisher.Choices.AddOfRuns(volume is null ? "WithDataPath or WithDataBindMount" : "WithDataVolume", []);
-        if (_settings.DataPath is not null || _settings.Get(ClusterOptions.TemporaryData) == true || !_runs) return;
+        if (_settings.DataPath is not null || _settings.HasTemporaryData || !Runs) return;
         Try(() =>
         {
             var (cluster, folder) = (_cluster.Resource, DataFolder.Open(path, _app.AppHostAssembly));
@@ -236,27 +233,25 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         (_wantsProxyRemoting, _proxyRemotingPort) = (true, port);
         if (port is not null) Publisher.Choices.AddOfRuns("the port of WithProxyRemoting", []);
-        if (_runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
+        if (Runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
             _cluster.Resource.Notices.Warn($"{Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
         Plan();
     }
 
     public void AddSample(Action<int> add)
     {
-        if (_settings is not { Sample: true, Doctor: false } || !_runs) return;
+        if (_settings is not { Sample: true, Doctor: false } || !Runs) return;
         add(SamplePorts.First());
         foreach (var service in _app.Resources.OfType<ProjectResource>())
             OnDemandBuilds.BuildBeforeStart(_cluster, service, service.GetProjectMetadata().ProjectPath, service.Name);
     }
 
-    /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
     public void DemandSoundSettings()
     {
         if (_settingsProblem is not null) throw _settingsProblem;
     }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
-    /// <exception cref="RocketMQSettingException">A parameter has no value, or a wrong one.</exception>
     public ClusterPlan Completed()
     {
         if (_isComplete) return Finished;
@@ -378,7 +373,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>Brings the cluster's resources in line with its plan.</summary>
     public void Plan()
     {
-        if (!_runs) return;
+        if (!Runs) return;
         var isExisting = _cluster.Resource.Existing is not null;
         if (isExisting)
         {

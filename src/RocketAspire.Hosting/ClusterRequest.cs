@@ -4,7 +4,6 @@ using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>What the AppHost's calls and settings ask of a cluster.</summary>
 /// <param name="MayPublish">Whether the settings of <c>--publish</c> are meant for the cluster.</param>
 internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish = false)
 {
@@ -33,7 +32,6 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
     }
 
     /// <param name="chosen">What the AppHost's calls have chosen. A setting wins over it.</param>
-    /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
     public static ClusterRequest Read(
         IDistributedApplicationBuilder app, RocketMQClusterResource cluster, IReadOnlyList<GivenSetting> chosen)
     {
@@ -45,7 +43,7 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
         if (given.Exists(s => s.Name == ClusterOptions.Engine.Name && s.Value != "embedded" && s.Source != SettingSource.Code))
             given.RemoveAll(s => s.Name == ClusterOptions.BehaveLike.Name && s.Source == SettingSource.Code);
         var settings = RocketMQSettings.Read(given);
-        if (settings.Get(ClusterOptions.TemporaryData) == true)
+        if (settings.HasTemporaryData)
         {
             if (given.Find(static s => s.Name == ClusterOptions.DataPath.Name && s.Source == SettingSource.Switch) is { } kept)
                 throw new RocketMQSettingException($"{kept.Shown}: keeps the data, and --temporary-data removes it; leave one of them out");
@@ -54,7 +52,7 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
 
         if (settings.ProxyRemoting == true && !HasOwnProxy(settings))
             throw new RocketMQSettingException("--proxy-remoting: needs the proxy of the embedded engine; leave the setting out");
-        if (settings.Get(ClusterOptions.TraceHousekeeping) == true && (!HasOwnProxy(settings) || settings.Telemetry == false))
+        if (settings.TracesHousekeeping && (!HasOwnProxy(settings) || settings.Telemetry == false))
             throw new RocketMQSettingException("--trace-housekeeping: needs telemetry and the proxy of the embedded engine; leave it out");
         // In an application --output-path is Aspire's own switch, too.
         var isForeign = app.ExecutionContext.IsPublishMode || (kind == HostKind.Application && settings.Publish is null);

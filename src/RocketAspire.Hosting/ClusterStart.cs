@@ -77,7 +77,6 @@ internal sealed class ClusterStart
         });
     }
 
-    /// <summary>Registers what must exist before the application is built.</summary>
     private void AddServices()
     {
         var services = _app.Services;

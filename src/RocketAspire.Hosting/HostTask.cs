@@ -35,7 +35,6 @@ internal static class HostTask
         }
     }
 
-    /// <summary>The token that is cancelled when the application stops.</summary>
     public static CancellationToken StoppingOf(IServiceProvider services) => services.GetRequiredService<HostEnd>().Token;
 
     /// <summary>A test disposes its application without stopping it. Probes that went on would reach the next test's cluster.</summary>

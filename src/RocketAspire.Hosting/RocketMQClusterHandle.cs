@@ -47,7 +47,6 @@ public sealed class RocketMQClusterHandle
     /// <summary>Only a test's handle asks for a debugger. The dashboard's commands must end under one too.</summary>
     internal Func<bool> IsDebugged { get; init; } = static () => false;
 
-    /// <summary>The names of the broker groups.</summary>
     internal IReadOnlyList<string> Groups => [.. (Resource.Topology?.Brokers ?? []).Select(static b => b.BrokerName).Distinct()];
 
     /// <summary>Returns a name server or broker by its name.</summary>

@@ -1,10 +1,9 @@
-using System.ComponentModel;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Nodes;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting;
@@ -15,10 +14,7 @@ namespace RocketAspire.Hosting;
 [AspireExport]
 public sealed class RocketMQClusterResource : Resource, IResourceWithConnectionString, IResourceWithWaitSupport
 {
-    /// <summary>Creates a resource without nodes. Use <c>AddRocketMQ</c> instead.</summary>
-    /// <param name="name">The name of the resource.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public RocketMQClusterResource(string name) : base(name) => NodeStates = new(this);
+    internal RocketMQClusterResource(string name) : base(name) => NodeStates = new(this);
 
     /// <summary>
     /// The name servers, followed by the brokers, with each master before its slaves. The list is empty for an existing cluster, while
@@ -30,7 +26,7 @@ public sealed class RocketMQClusterResource : Resource, IResourceWithConnectionS
     /// The planned nodes with their addresses and settings. It is null for an existing cluster, while publishing, and while the planned
     /// nodes, topics or groups are invalid.
     /// </summary>
-    public ClusterTopology? Topology { get; internal set; }
+    internal ClusterTopology? Topology { get; set; }
 
     /// <summary>The data folder, in which each node has a subfolder. The default is a temporary folder.</summary>
     public string DataPath { get; internal set; } = "";
@@ -50,7 +46,6 @@ public sealed class RocketMQClusterResource : Resource, IResourceWithConnectionS
     /// <summary>The broker groups that a test keeps without a leader. It is its own lock.</summary>
     internal HashSet<string> GroupsInOutage { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The declared topics and consumer groups.</summary>
     internal List<IResource> Declared { get; } = [];
 
     /// <summary>The connection string of an application that is published; null when the cluster runs here.</summary>

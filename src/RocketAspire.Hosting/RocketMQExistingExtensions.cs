@@ -52,7 +52,6 @@ public static class RocketMQExistingExtensions
         return Change(builder, nameof(WithExistingTls), existing => existing with { Tls = keys });
     }
 
-    /// <summary>Records a call that names an existing cluster.</summary>
     /// <param name="isInForce">False when the call is for the other one of running and publishing.</param>
     internal static IResourceBuilder<RocketMQClusterResource> AfterExisting(
         this IResourceBuilder<RocketMQClusterResource> builder, bool isInForce) =>

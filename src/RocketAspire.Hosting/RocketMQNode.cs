@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Faults;
 
@@ -35,7 +34,6 @@ public interface IRocketMQNode : IResourceWithEndpoints, IResourceWithEnvironmen
     const string EndpointName = "remoting";
 
     /// <summary>The values behind the other properties of this interface. Use those properties instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
     RocketMQNodeIdentity Identity { get; }
 
     /// <inheritdoc cref="RocketMQNodeIdentity.Cluster"/>

@@ -2,20 +2,19 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Local;
 
 /// <summary>What a caller puts into nodes of its own process. Each function receives the node's name, at each start of the node.</summary>
-public sealed record InProcessOptions
+internal sealed record InProcessOptions
 {
     public Func<string, ILoggerFactory> Logs { get; init; } = static _ => NullLoggerFactory.Instance;
 
-    /// <summary>The brokers' clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>A jump of this clock expires the brokers' registrations.</summary>
@@ -30,7 +29,7 @@ public sealed record InProcessOptions
 }
 
 /// <summary>A cluster whose nodes all run in this process. Its readiness check stores no message.</summary>
-public sealed class InProcessCluster(PlacedCluster placed, InProcessOptions options) : LocalCluster<InProcessNode>(
+internal sealed class InProcessCluster(PlacedCluster placed, InProcessOptions options) : LocalCluster<InProcessNode>(
     placed, node => new InProcessNode(node, placed.Folder, options), node => new InProcessNode(node, placed.Folder, options))
 {
     private readonly TlsClient? _tls = options.Tls?.Mode == TlsMode.Enforcing ? TlsClient.TrustingAll : null;

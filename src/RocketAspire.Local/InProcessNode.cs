@@ -2,15 +2,15 @@ using System.Net;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.NameServer;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Local;
 
 /// <summary>A name server or broker in this process. Each start reads the node's file, with an administrator's changes.</summary>
-public sealed class InProcessNode : ILocalNode
+internal sealed class InProcessNode : ILocalNode
 {
     private readonly Func<CancellationToken, Task<IAsyncDisposable>> _start;
     private readonly SemaphoreSlim _gate = new(1, 1);
@@ -45,9 +45,6 @@ public sealed class InProcessNode : ILocalNode
     public EmbeddedBroker? Broker => _running as EmbeddedBroker;
 
     /// <summary>Returns when the node listens. A broker registers at its name servers a moment later.</summary>
-    /// <exception cref="RocketMQSettingException">The node's settings can't work.</exception>
-    /// <exception cref="Remoting.RemotingBindException">A port is taken.</exception>
-    /// <exception cref="Store.StoreException">The store can't be opened.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -1,12 +1,11 @@
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Local;
 
 /// <summary>A name server or broker that keeps its address and its data when it starts again.</summary>
-public interface ILocalNode : IAsyncDisposable
+internal interface ILocalNode : IAsyncDisposable
 {
     string Name { get; }
 
@@ -15,12 +14,11 @@ public interface ILocalNode : IAsyncDisposable
 }
 
 /// <summary>Runs the nodes of a placed cluster from their settings files. Disposing of it stops them and releases the ports.</summary>
-public abstract class LocalCluster<TNode> : IAsyncDisposable
+internal abstract class LocalCluster<TNode> : IAsyncDisposable
     where TNode : ILocalNode
 {
     private readonly PlacedCluster _placed;
 
-    /// <exception cref="RocketMQSettingException">A settings file can't be written.</exception>
     private protected LocalCluster(PlacedCluster placed, Func<NameServerNode, TNode> nameServer, Func<BrokerNode, TNode> broker)
     {
         try
@@ -62,7 +60,6 @@ public abstract class LocalCluster<TNode> : IAsyncDisposable
     }
 
     /// <summary>Starts each node that is stopped, and waits until the cluster is ready.</summary>
-    /// <exception cref="TimeoutException">The message names the node that is not ready, and why.</exception>
     public async Task StartAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         await StartNodesAsync(cancellationToken).ConfigureAwait(false);

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Local;
 
-public enum NodeProcessState
+internal enum NodeProcessState
 {
     Stopped,
     Running,
@@ -14,7 +14,7 @@ public enum NodeProcessState
 }
 
 /// <summary>A name server or broker as a child process, whose output goes to <see cref="LogFile"/>.</summary>
-public sealed class NodeProcess : ILocalNode
+internal sealed class NodeProcess : ILocalNode
 {
     private readonly ProcessOptions _options;
     private readonly List<string> _arguments;
@@ -204,7 +204,6 @@ public sealed class NodeProcess : ILocalNode
         _options.ReportFailure?.Invoke(failure);
     }
 
-    /// <summary>One process of the node, from its start to its end.</summary>
     private sealed class Run(Process process)
     {
         public volatile NodeProcessState State = NodeProcessState.Running;

@@ -1,13 +1,12 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Local;
 
 /// <summary>Ports for clusters of tests: <paramref name="Blocks"/> blocks of 50 ports, from <paramref name="First"/> on.</summary>
-public sealed record PortRange(int First, int Blocks)
+internal sealed record PortRange(int First, int Blocks)
 {
     /// <summary>The range of test servers. It lies below the ports that systems give to outgoing connections.</summary>
     public static PortRange Default { get; } = new(PortBlock.FirstConsecutivePort, 200);
@@ -17,13 +16,11 @@ public sealed record PortRange(int First, int Blocks)
 }
 
 /// <summary>A cluster with its ports and its folder, before any node runs.</summary>
-/// <param name="Topology">The nodes with their settings.</param>
 /// <param name="Folder">It contains one folder for each node.</param>
 /// <param name="Ports">The reservation of the ports, which the cluster releases after its nodes have stopped.</param>
-public sealed record PlacedCluster(ClusterTopology Topology, string Folder, IDisposable? Ports = null)
+internal sealed record PlacedCluster(ClusterTopology Topology, string Folder, IDisposable? Ports = null)
 {
     /// <summary>Places the plan in a free block of ports: up to three name servers and nine brokers.</summary>
-    /// <exception cref="RocketMQSettingException">The plan can't work, or all blocks are taken.</exception>
     public static PlacedCluster InFreeBlock(ClusterPlan plan, string folder, ImitatedRelease? release = null) =>
         TryInFreeBlock(PortRange.BesideAppHosts, folder, port => InBlock(plan, port, folder, release))
         ?? TryInFreeBlock(PortRange.Default, folder, port => InBlock(plan, port, folder, release))
@@ -42,7 +39,6 @@ public sealed record PlacedCluster(ClusterTopology Topology, string Folder, IDis
     }
 
     /// <summary>The plan's nodes in the block that starts at that port.</summary>
-    /// <exception cref="RocketMQSettingException">The plan can't work.</exception>
     public static ClusterTopology InBlock(ClusterPlan plan, int firstPort, string folder, ImitatedRelease? release = null) =>
         TopologyPlanner.Place(plan, new BlockPlacement(firstPort, folder, release), out var problems)
         ?? throw new RocketMQSettingException(problems[0]);

@@ -1,13 +1,11 @@
 using System.Diagnostics;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Local;
 
-/// <summary>How nodes run as child processes.</summary>
 /// <param name="Server">The executable of RocketAspire.Server, or its assembly, which <c>dotnet</c> then runs.</param>
-public sealed record ProcessOptions(string Server)
+internal sealed record ProcessOptions(string Server)
 {
     /// <summary>Whether each broker takes commands for faults at its <see cref="NodeProcess.FaultSocket"/>.</summary>
     public bool FaultControl { get; init; }
@@ -26,7 +24,7 @@ public sealed record ProcessOptions(string Server)
 }
 
 /// <summary>A cluster whose nodes are child processes. Disposing of it kills them.</summary>
-public sealed class ProcessCluster(PlacedCluster placed, ProcessOptions options) : LocalCluster<NodeProcess>(
+internal sealed class ProcessCluster(PlacedCluster placed, ProcessOptions options) : LocalCluster<NodeProcess>(
     placed, node => new NodeProcess(node, placed.Folder, options), node => new NodeProcess(node, placed.Folder, options))
 {
     private readonly (AclCredentials? Credentials, TlsClient? Tls) _client = (options.Credentials, options.Tls);

@@ -3,7 +3,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer;
 
-/// <summary>What one REGISTER_BROKER says.</summary>
 internal sealed record BrokerRegistration
 {
     public required string Cluster { get; init; }
@@ -35,7 +34,6 @@ internal sealed record BrokerRegistration
     public RemotingConnection? Connection { get; init; }
 }
 
-/// <summary>The answer to a broker's registration.</summary>
 internal readonly record struct RegistrationResult(bool Accepted, string? MasterAddress, string? HaServerAddress);
 
 /// <summary>The group's smallest broker id has changed: the nodes to notify, and the notification.</summary>

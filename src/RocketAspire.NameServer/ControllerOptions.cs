@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.NameServer;
 
 /// <summary>The controller inside a name server: enableControllerInNamesrv and the settings beside it.</summary>
-public sealed record ControllerOptions
+internal sealed record ControllerOptions
 {
     /// <summary>controllerDLegerGroup.</summary>
     public required string Group { get; init; }
@@ -14,7 +14,6 @@ public sealed record ControllerOptions
     /// <summary>controllerDLegerPeers: all controllers, this one among them, in the same order on each.</summary>
     public required IReadOnlyList<ControllerPeer> Peers { get; init; }
 
-    /// <summary>The settings that say all this, but for enableControllerInNamesrv.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Pairs =>
         [
             NameServerConf.ControllerDLegerGroup.With(Group),
@@ -25,7 +24,6 @@ public sealed record ControllerOptions
     public ControllerPeer Self => Peers.First(peer => peer.Id == SelfId);
 
     /// <summary>Null without a controller, and with the problem when its settings can't work.</summary>
-    /// <param name="settings">The name server's, by name.</param>
     /// <param name="problem">One line that names the setting, or null.</param>
     public static ControllerOptions? Read(IReadOnlyDictionary<string, string> settings, out string? problem)
     {
@@ -53,8 +51,7 @@ public sealed record ControllerOptions
     }
 }
 
-/// <summary>One controller, as <c>controllerDLegerPeers</c> lists it.</summary>
-public sealed record ControllerPeer(string Id, string Host, int Port)
+internal sealed record ControllerPeer(string Id, string Host, int Port)
 {
     /// <summary><c>ip:port</c>.</summary>
     public string Address => $"{Host}:{Port}";

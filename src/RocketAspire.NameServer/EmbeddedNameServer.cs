@@ -10,8 +10,7 @@ using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.NameServer;
 
-/// <summary>A running name server.</summary>
-public sealed class EmbeddedNameServer : IAsyncDisposable
+internal sealed class EmbeddedNameServer : IAsyncDisposable
 {
     private readonly RemotingServer _server;
     private readonly RouteTable _routes;
@@ -29,10 +28,7 @@ public sealed class EmbeddedNameServer : IAsyncDisposable
         _tls = tls;
     }
 
-    /// <summary>The first of the bound endpoints.</summary>
     public IPEndPoint Endpoint => _server.BoundEndpoints[0];
-
-    public IReadOnlyList<IPEndPoint> BoundEndpoints => _server.BoundEndpoints;
 
     /// <exception cref="RemotingBindException">An endpoint can't be had.</exception>
     /// <exception cref="InvalidDataException">The KV configuration can't be read.</exception>
@@ -99,7 +95,6 @@ public sealed class EmbeddedNameServer : IAsyncDisposable
         release != ImitatedRelease.V4_9
         || code is not (RequestCode.BrokerHeartbeat or RequestCode.GetBrokerMemberGroup or RequestCode.RegisterTopicInNamesrv);
 
-    /// <summary>All that a name server answers.</summary>
     private static IRequestProcessor[] Table(RouteTable routes, KvConfigTable kv, SettingsTable settings, ILogger logger) =>
         [
             new PutKvConfigProcessor(kv),

@@ -89,8 +89,7 @@ internal sealed class KvConfigTable
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("configTable");
-        json.StartObject();
+        json.StartObject("configTable");
         foreach (var (space, table) in namespaces)
         {
             json.Key(space);

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.NameServer;
 

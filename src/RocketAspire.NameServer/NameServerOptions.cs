@@ -5,8 +5,7 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer;
 
-/// <summary>How a name server starts.</summary>
-public sealed record NameServerOptions
+internal sealed record NameServerOptions
 {
     public const int DefaultPort = 9876;
 
@@ -45,7 +44,6 @@ public sealed record NameServerOptions
     /// Reads the keys of a namesrv properties file: listenPort, bindAddress, kvConfigPath, configStorePath, scanNotActiveBrokerInterval,
     /// behaveLike, those of <see cref="ControllerOptions"/> and the switches of <see cref="NameServerSettings"/>.
     /// </summary>
-    /// <param name="properties">Key and value pairs.</param>
     /// <param name="problems">Takes one line for each key that can't be used; those keys are left at their defaults.</param>
     public static NameServerOptions Read(IEnumerable<KeyValuePair<string, string>> properties, ICollection<string> problems)
     {

@@ -8,7 +8,7 @@ namespace RocketAspire.NameServer;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/namesrv/NamesrvConfig.java
 /// </remarks>
-public sealed record NameServerSettings
+internal sealed record NameServerSettings
 {
     private static readonly Switch[] Switches =
     [
@@ -47,7 +47,6 @@ public sealed record NameServerSettings
     /// <summary>Routes show the smallest living slave of a group as its master, where the group allows it.</summary>
     public bool SupportActingMaster { get; init; }
 
-    /// <summary>Whether it is one of these switches.</summary>
     public static bool Has(string key) => Switches.Any(entry => entry.Name == key);
 
     /// <summary>
@@ -74,11 +73,9 @@ public sealed record NameServerSettings
         return false;
     }
 
-    /// <summary>Names and values, sorted by name.</summary>
     internal IEnumerable<KeyValuePair<string, string>> Pairs =>
         Switches.Select(entry => KeyValuePair.Create(entry.Name, entry.Get(this) ? "true" : "false"));
 
-    /// <summary>As properties lines.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();

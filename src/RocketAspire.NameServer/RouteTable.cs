@@ -38,7 +38,6 @@ internal sealed class RouteTable(TimeProvider time, TimeSpan heartbeatTimeout, S
         return result;
     }
 
-    /// <summary>The node says that it goes.</summary>
     public void Unregister(string cluster, string address, string brokerName)
     {
         MinBrokerIdChange? change = null;
@@ -172,7 +171,6 @@ internal sealed class RouteTable(TimeProvider time, TimeSpan heartbeatTimeout, S
         }
     }
 
-    /// <summary>Topics whose first queue data satisfies the condition.</summary>
     public List<string> TopicsWith(Func<QueueData, bool> condition)
     {
         lock (_gate) return _topics.WhereFirst(condition);
@@ -186,7 +184,6 @@ internal sealed class RouteTable(TimeProvider time, TimeSpan heartbeatTimeout, S
         }
     }
 
-    /// <summary>Forgets the topic, on the groups of one cluster or on all.</summary>
     public void DeleteTopic(string topic, string? cluster)
     {
         lock (_gate)

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.NameServer;
 
 /// <summary>Topic to broker group to queues. Guarded by <see cref="RouteTable"/>'s lock.</summary>
@@ -47,7 +45,6 @@ internal sealed class TopicPlaces
 
     public void RemoveBroker(string brokerName) => RemoveMissing(brokerName, static _ => false);
 
-    /// <summary>Removes the group's topics that are not to be kept.</summary>
     public void RemoveMissing(string brokerName, Func<string, bool> keep)
     {
         foreach (var topic in _topics.Keys.Where(topic => !keep(topic)).ToArray()) Remove(topic, brokerName);

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 

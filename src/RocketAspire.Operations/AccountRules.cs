@@ -1,11 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Operations;
 
-/// <summary>What brokers demand of accounts and policies, so that a preview refuses the same.</summary>
 internal static class AccountRules
 {
     private const int ShortestKey = 7;
@@ -29,9 +28,6 @@ internal static class AccountRules
             }
         }
     }
-
-    /// <summary>Writes permissions of ACL 1.0. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
-    public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
 
     /// <summary>Writes a set of permissions or addresses, so that equal sets have the same text.</summary>
     public static string SetText(IEnumerable<string> items) =>
@@ -76,7 +72,6 @@ internal static class AccountRules
     }
 
     /// <summary>Returns the rule as ACL 1.0 stores it, which knows only the actions Pub and Sub.</summary>
-    /// <exception cref="OperationException">ACL 1.0 can't express it.</exception>
     public static PolicyEntryInfo AsVersion1(PolicyEntryInfo rule) =>
         rule.Resource!.Split(':', 2) is [("Topic" or "Group") and var type, var name] && (name == "*" || !name.EndsWith('*'))
             && rule.SourceIps is []

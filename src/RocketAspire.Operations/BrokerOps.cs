@@ -1,11 +1,9 @@
 using System.Globalization;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Whether producers may write to a broker group.</summary>
 internal static class BrokerOps
 {
     /// <summary>Takes a broker group out of producers' routes, or back in.</summary>

@@ -8,7 +8,6 @@ namespace RocketAspire.Operations;
 /// <summary>A broker with the least release that it has. Older brokers accept a request with newer fields and drop those.</summary>
 internal sealed record BrokerRelease(BrokerEndpoint Broker, ApacheRelease Least)
 {
-    /// <inheritdoc cref="ApacheRelease.FirstWithPop"/>
     public bool Is50 => Least.HasPop;
 
     /// <summary>A broker that doesn't tell counts as new; reading the change back then decides.</summary>

@@ -71,7 +71,6 @@ internal static class BrokerRuntime
         public long? NextOfDelayLevel(int level) =>
             WaitingQueues.Number(runtime.GetValueOrDefault($"scheduleMessageOffset_{level}")?.Split(',')[0]);
 
-        /// <inheritdoc cref="BrokerTroubles.Store"/>
         public string? StoreProblem => runtime.GetValueOrDefault(BrokerTroubles.Store);
 
         /// <summary>The release that the broker names, such as <c>V5_3_3</c>.</summary>
@@ -80,10 +79,8 @@ internal static class BrokerRuntime
         /// <summary>A broker that declares <see cref="BrokerCapabilities"/> lacks the defects of the release that it names.</summary>
         public bool DeclaresCapabilities => runtime.ContainsKey(BrokerCapabilities.ResetsSingleQueues);
 
-        /// <inheritdoc cref="BrokerCapabilities.ResetsSingleQueues"/>
         public bool ResetsSingleQueues => runtime.GetValueOrDefault(BrokerCapabilities.ResetsSingleQueues) == "true";
 
-        /// <inheritdoc cref="BrokerCapabilities.CountsPutTimesSinceStart"/>
         public bool CountsPutTimesSinceStart => runtime.GetValueOrDefault(BrokerCapabilities.CountsPutTimesSinceStart) == "true";
     }
 

@@ -85,7 +85,6 @@ internal sealed class DeadLetterCount(string group, bool beginsThoroughly = fals
     {
         public HashSet<long> Resent { get; } = [];
 
-        /// <summary>Where the next search begins.</summary>
         public long Next { get; set; }
 
         public long End { get; set; }

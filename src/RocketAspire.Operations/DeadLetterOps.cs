@@ -47,7 +47,6 @@ internal static class DeadLetterOps
         return await OtherGroupsAsync(call, group, topics).ConfigureAwait(false);
     }
 
-    /// <summary>The groups beside <paramref name="group"/> that consume one of the topics.</summary>
     public static async Task<List<string>> OtherGroupsAsync(OperationContext call, string group, IEnumerable<string> topics)
     {
         SortedSet<string> others = new(StringComparer.Ordinal);

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Operations.Pops;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
@@ -29,7 +28,6 @@ internal sealed class DeadLetterSends(OperationContext call, GroupInbox? inbox, 
     /// <summary>Returns the oldest send, which may still run.</summary>
     public DeadLetterSend Take() => _open.Dequeue();
 
-    /// <summary>Makes the checks for a letter, and begins to send it.</summary>
     public async Task AddAsync(string master, StoredMessage letter)
     {
         try

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
@@ -28,7 +28,6 @@ internal static class DrainMark
 
     public const int BothFlags = Flag | RestartFlag;
 
-    /// <summary>Whether the master with this table of topics belongs to a drained group.</summary>
     public static bool IsOn(IReadOnlyDictionary<string, TopicConfig> topics) => topics.ContainsKey(Topic);
 
     public static bool IsWritable(TopicConfig topic) => (topic.Perm & PermName.Write) != 0 && topic.WriteQueueNums > 0;

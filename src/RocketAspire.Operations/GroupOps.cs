@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Plans changes of consumer groups. An empty list of brokers means all.</summary>
 internal static class GroupOps
 {
     private static readonly TableWriter<SubscriptionGroupConfig> Writer = new(
@@ -25,7 +24,6 @@ internal static class GroupOps
         return new(() => Task.FromResult(writes), () => WriteAsync(call, $"group {name} was not created on all brokers", writes));
     }
 
-    /// <summary>Changes the settings that each broker has.</summary>
     /// <param name="addsBrokers">A master that lacks the group gets it, starting from the settings of another. Named ones always
     /// do.</param>
     public static async Task<(IReadOnlyList<GroupWrite> Writes, PlannedChange Change)> UpdateAsync(
@@ -72,7 +70,6 @@ internal static class GroupOps
             () => DeleteAsync(call, masters.Select(static one => one.Master), [name], withOffsets));
     }
 
-    /// <summary>Deletes groups, and reads each master's table back once.</summary>
     public static async Task DeleteAsync(
         OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names, bool withOffsets)
     {
@@ -86,14 +83,12 @@ internal static class GroupOps
                 : null).ConfigureAwait(false);
     }
 
-    /// <summary>Warns that clients would undo the group's deletion.</summary>
     public static async Task NoteClientsAsync(OperationContext call, string name)
     {
         if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
             call.NoteThat(Notes.GroupComesBack, name);
     }
 
-    /// <summary>Sends the writes and reads each master's table back.</summary>
     public static Task WriteAsync(OperationContext call, string failure, IReadOnlyList<GroupWrite> writes) =>
         Writer.WriteAsync(call, failure, writes);
 

@@ -1,8 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using QueueOffsets = System.Collections.Generic.IReadOnlyDictionary<RocketAspire.Protocol.Bodies.MessageQueue, long>;
+using QueueOffsets = System.Collections.Generic.IReadOnlyDictionary<RocketAspire.Client.MessageQueue, long>;
 
 namespace RocketAspire.Operations;
 

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
 
-/// <summary>The checked settings that one master gets for a consumer group.</summary>
 /// <param name="After">Its attributes are only those that change, each with the sign that a request needs.</param>
 internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig After) : ITableWrite<SubscriptionGroupConfig>
 {

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
@@ -21,7 +20,6 @@ internal sealed class KeyLookup(OperationContext call, string text, bool isId)
 
     private AdminCalls Calls => call.Reader.Calls;
 
-    /// <summary>Returns the messages that a topic has, and those that wait for it.</summary>
     public async Task<Limited<MessageRecord>> FindAsync(string topic)
     {
         var holders = await Calls.HoldersAsync(topic, call.Token).ConfigureAwait(false);
@@ -40,7 +38,6 @@ internal sealed class KeyLookup(OperationContext call, string text, bool isId)
         return await FromEachAsync(holders, address => StoredAtAsync(address, topic)).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the messages that wait for any topic.</summary>
     public async Task<Limited<MessageRecord>> FindWaitingAsync()
     {
         var view = await call.ViewAsync().ConfigureAwait(false);

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
@@ -54,7 +53,6 @@ internal static class LiteBrokers
         return null;
     }
 
-    /// <summary>Checks the masters on which a topic becomes a Lite topic.</summary>
     /// <exception cref="OperationException">One of them would not deliver its messages.</exception>
     public static async Task DemandAsync(OperationContext call, IEnumerable<TopicWrite> writes)
     {

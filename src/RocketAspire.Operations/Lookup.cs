@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
@@ -107,7 +106,6 @@ internal static class Lookup
         return Demand(wanted.Count == 0 ? view : view.Only(wanted));
     }
 
-    /// <summary>Returns the address of a broker group's master in a route.</summary>
     public static string MasterOf(TopicRouteData route, string brokerName) =>
         route.BrokerDatas.FirstOrDefault(broker => broker.BrokerName == brokerName)?.MasterAddress
         ?? throw new OperationException(Refusals.NoMaster, brokerName);

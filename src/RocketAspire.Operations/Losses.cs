@@ -10,32 +10,48 @@ internal sealed class Losses(OperationContext call)
     /// <summary>The backlog of a topic's slowest group, its waiting messages, and the retries of the groups that pop it.</summary>
     public async Task<Unread> OfTopicAsync(string topic, IEnumerable<string> groups)
     {
-        var unread = Unread.SkippedBy(await TopicOps.UnreadAsync(call, topic).ConfigureAwait(false));
+        var backlog = await TopicOps.UnreadAsync(call, topic).ConfigureAwait(false);
+        var unread = Unread.SkippedBy(backlog);
         unread += await WaitingAsync(topic).ConfigureAwait(false);
         foreach (var group in groups)
         {
-            string[] retryTopics = [PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
-            var backlog = await OffsetOps.BacklogAsync(call, group, null).ConfigureAwait(false);
-            unread += Unread.SkippedBy(backlog.Where(one => retryTopics.Contains(one.Queue.Topic)));
+            unread += await PopRetriesAsync(topic, group).ConfigureAwait(false);
             unread += await PoppedAsync(group).ConfigureAwait(false);
         }
 
         return unread;
     }
 
-    /// <summary>The delayed messages and open transactions of a topic.</summary>
     public async Task<Unread> WaitingAsync(string topic)
     {
         var counts = await _waiting.Value.ConfigureAwait(false);
-        return new(counts.Of(topic), !counts.IsComplete);
+        return new(counts.Of(topic), MayBeMore: !counts.IsComplete);
     }
 
-    public async Task<Unread> RetriesAsync(string group) =>
-        await WaitingAsync(TopicNames.Retry(group)).ConfigureAwait(false) + await PoppedAsync(group).ConfigureAwait(false);
+    public async Task<Unread> RetriesAsync(string group)
+    {
+        var delayed = await WaitingAsync(TopicNames.Retry(group)).ConfigureAwait(false);
+        var popped = await PoppedAsync(group).ConfigureAwait(false);
+        return delayed + popped;
+    }
 
-    public async Task<Unread> DeadLettersAsync(string group) =>
-        Unread.SkippedBy(await TopicOps.QueuesAsync(call, TopicNames.Dlq(group)).ConfigureAwait(false));
+    public async Task<Unread> DeadLettersAsync(string group)
+    {
+        var queues = await TopicOps.QueuesAsync(call, TopicNames.Dlq(group)).ConfigureAwait(false);
+        return Unread.SkippedBy(queues);
+    }
 
-    private async Task<Unread> PoppedAsync(string group) =>
-        (await _waiting.Value.ConfigureAwait(false)).HasPops(group) ? Unread.Unknown : default;
+    private async Task<Unread> PopRetriesAsync(string topic, string group)
+    {
+        string[] retryTopics = [PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
+        var backlog = await OffsetOps.BacklogAsync(call, group, null).ConfigureAwait(false);
+        return Unread.SkippedBy(backlog.Where(one => retryTopics.Contains(one.Queue.Topic)));
+    }
+
+    /// <summary>It is only known whether a group has popped messages, not how many.</summary>
+    private async Task<Unread> PoppedAsync(string group)
+    {
+        var counts = await _waiting.Value.ConfigureAwait(false);
+        return counts.HasPops(group) ? Unread.Unknown : default;
+    }
 }

@@ -1,9 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
-/// <summary>The topics and groups of one master, as that master reports them.</summary>
 internal sealed record MasterTables(
     IReadOnlyDictionary<string, TopicConfig> Topics, IReadOnlyDictionary<string, SubscriptionGroupConfig> Groups)
 {

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Finds messages by their id or their position.</summary>
 internal static class MessageFinder
 {
     /// <summary>Returns the messages with an id, the newest first. A producer's id also finds the copies that its retries stored.</summary>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Unicode;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
@@ -36,7 +35,7 @@ internal static class MessageJson
         json.WriteEndObject();
         if (message.Problem is { } problem) json.WriteString("problem", problem);
         var body = message.Body.Span;
-        var isText = Utf8.IsValid(body) && !body.ContainsAnyInRange<byte>(0, 8);
+        var isText = BodyText.IsText(body);
         json.WriteNumber("bodyBytes", body.Length);
         json.WriteString("bodyEncoding", isText ? "utf-8" : "base64");
         if (isText) json.WriteString("body", body);

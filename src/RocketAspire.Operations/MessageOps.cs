@@ -1,10 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Operations;
 
@@ -64,22 +61,22 @@ internal static class MessageOps
         OperationContext call, StoredMessage message, string? group)
     {
         if (message.WaitsFor is not null) await CheckPlaceAsync(call, message).ConfigureAwait(false);
-        var isOwn = message.DeadLetterGroup is { } owner && (group ?? owner) == owner;
-        var wasResent = isOwn && await new ResentCopies(call).HasAsync(message).ConfigureAwait(false);
-        if (wasResent) call.NoteThat(Notes.ResentBefore, message.Id);
-        var isFirst = isOwn && !wasResent;
+        var isFirst = await IsFirstResendAsync(call, message, group).ConfigureAwait(false);
         var send = group is null
             ? await SendCopyAsync(call, message, message.OriginalTopic, isFirst).ConfigureAwait(false)
-            : new(() => Task.FromResult<IReadOnlyCollection<string>>([group]),
-                await (await GroupInbox.OpenAsync(call, group).ConfigureAwait(false)).PlanAsync(message, isFirst).ConfigureAwait(false));
-        return new(async () =>
+            : await SendToGroupAsync(call, message, group, isFirst).ConfigureAwait(false);
+        return new(PreviewAsync, send.ApplyAsync);
+
+        async Task<IEnumerable<(string Group, TrackState? State)>> PreviewAsync()
         {
             // The groups of an internal topic, such as that of dead letters, are not those that receive the copy.
-            var states = message.OriginalTopic != message.Record.Topic ? null
-                : await call.Admin.Messages.TrackAsync(message.Record, call.Token).ConfigureAwait(false);
-            return (await send.PreviewAsync().ConfigureAwait(false))
-                .Select(one => (one, states?.TryGetValue(one, out var state) == true ? state : (TrackState?)null));
-        }, send.ApplyAsync);
+            var isInOwnTopic = message.OriginalTopic == message.Record.Topic;
+            var states = isInOwnTopic ? await call.Admin.Messages.TrackAsync(message.Record, call.Token).ConfigureAwait(false) : null;
+            var receivers = await send.PreviewAsync().ConfigureAwait(false);
+            return receivers.Select(receiver => (receiver, StateOf(receiver)));
+
+            TrackState? StateOf(string receiver) => states is not null && states.TryGetValue(receiver, out var state) ? state : null;
+        }
     }
 
     /// <summary>Plans a copy in the message's original topic or in a retry topic.</summary>
@@ -118,6 +115,24 @@ internal static class MessageOps
         return new(
             () => Task.FromResult<ConsumerConnections?>(clients),
             () => call.Admin.Messages.ConsumeDirectlyAsync(message, group, client, call.Token));
+    }
+
+    /// <summary>Whether the message is a dead letter that returns to its group for the first time. A repetition gets a note.</summary>
+    private static async Task<bool> IsFirstResendAsync(OperationContext call, StoredMessage message, string? group)
+    {
+        var returnsToOwner = message.DeadLetterGroup is { } owner && (group is null || group == owner);
+        if (!returnsToOwner) return false;
+        var wasResent = await new ResentCopies(call).HasAsync(message).ConfigureAwait(false);
+        if (wasResent) call.NoteThat(Notes.ResentBefore, message.Id);
+        return !wasResent;
+    }
+
+    private static async Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendToGroupAsync(
+        OperationContext call, StoredMessage message, string group, bool isFirst)
+    {
+        var inbox = await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
+        var send = await inbox.PlanAsync(message, isFirst).ConfigureAwait(false);
+        return new(() => Task.FromResult<IReadOnlyCollection<string>>([group]), send);
     }
 
     /// <exception cref="OperationException">A copy would reach consumers although the producer may roll back, or has done so.</exception>

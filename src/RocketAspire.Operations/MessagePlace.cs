@@ -1,8 +1,7 @@
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
-/// <summary>What has become of a stored message.</summary>
 internal enum PlaceKind
 {
     /// <summary>Its topic has it, and the groups' offsets tell the rest.</summary>
@@ -30,7 +29,6 @@ internal enum PlaceKind
     Unknown,
 }
 
-/// <summary>Where a message is now.</summary>
 /// <param name="DueAt">Of a delayed message; null when the broker doesn't tell its delay levels.</param>
 /// <param name="Copy">Of a delivered message: the record that consumers get.</param>
 internal sealed record MessagePlace(PlaceKind Kind, DateTimeOffset? DueAt = null, MessageRecord? Copy = null)

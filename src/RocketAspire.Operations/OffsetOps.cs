@@ -1,10 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Plans changes of a consumer group's offsets.</summary>
 internal static class OffsetOps
 {
     /// <summary>Returns the move from the group's offset to the end of each queue, in one topic or in all.</summary>
@@ -27,7 +27,6 @@ internal static class OffsetOps
         return new(reset.MovesAsync, reset.ApplyAsync);
     }
 
-    /// <summary>Sets the offsets of single queues.</summary>
     /// <param name="movesClients">Connected clients move too. With false, a connected client causes a refusal.</param>
     public static async Task<PlannedChange<IReadOnlyList<OffsetMove>>> SetAsync(
         OperationContext call, string topic, string group, IReadOnlyDictionary<MessageQueue, long> offsets, bool movesClients)

@@ -4,7 +4,6 @@ using RocketAspire.Client.Admin;
 
 namespace RocketAspire.Operations;
 
-/// <summary>The cluster on which an operation runs.</summary>
 /// <param name="Admin">For changes: each broker has to answer.</param>
 /// <param name="Reader">For queries: it skips silent brokers.</param>
 /// <param name="ProducerGroup">The group under which brokers see the messages that operations send.</param>
@@ -20,8 +19,6 @@ internal record OperationContext(
     /// <summary>Called on any thread after each write or deletion of a change that has many.</summary>
     public Action Advance { get; init; } = static () => { };
 
-    /// <param name="note">One of <see cref="Notes"/>.</param>
-    /// <param name="values">The values of its placeholders.</param>
     public void NoteThat(string note, params string[] values) => Note(string.Format(CultureInfo.InvariantCulture, Translate(note), values));
 
     /// <summary>Reads the cluster's brokers and gaps. The caller decides what the gaps mean for it.</summary>

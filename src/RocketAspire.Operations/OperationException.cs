@@ -5,8 +5,6 @@ namespace RocketAspire.Operations;
 
 /// <summary>An operation refuses a request. The tool adds an exit code and the next command; the console translates the text.</summary>
 /// <remarks>This layer names no command and no page. A test fails for a text without a Chinese translation.</remarks>
-/// <param name="refusal">One of <see cref="Refusals"/>.</param>
-/// <param name="values">The values of the text's placeholders.</param>
 internal sealed class OperationException(string refusal, params string[] values) : RocketMQException(refusal)
 {
     public string Refusal { get; } = refusal;
@@ -20,11 +18,9 @@ internal sealed class OperationException(string refusal, params string[] values)
 
     public override bool MayBeStored => Refusal is Refusals.MayBeStored or Refusals.NotAcknowledged or Refusals.NotRevived;
 
-    /// <summary>Puts the values into a text with the same placeholders, such as a translation.</summary>
     public string Fill(string text) => string.Format(CultureInfo.InvariantCulture, text, values);
 }
 
-/// <summary>The texts of all refusals.</summary>
 internal static class Refusals
 {
     public const string InvalidName = "the name {0} is not allowed: {1}";

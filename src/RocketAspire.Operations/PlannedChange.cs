@@ -6,10 +6,8 @@ internal record PlannedChange(Func<Task> ApplyAsync);
 /// <summary>A planned change whose effect <paramref name="PreviewAsync"/> reads from the cluster without changing it.</summary>
 internal sealed record PlannedChange<TEffect>(Func<Task<TEffect>> PreviewAsync, Func<Task> ApplyAsync) : PlannedChange(ApplyAsync);
 
-/// <summary>A planned change with a preview and a result.</summary>
 internal sealed record PlannedChange<TEffect, TResult>(Func<Task<TEffect>> PreviewAsync, Func<Task<TResult>> ApplyAsync);
 
-/// <summary>Applies a change as soon as its checks have passed.</summary>
 internal static class PlannedChanges
 {
     public static async Task ApplyAsync<TPlan>(this Task<TPlan> plan) where TPlan : PlannedChange =>

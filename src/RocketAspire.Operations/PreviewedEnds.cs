@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
@@ -19,7 +19,6 @@ internal sealed class PreviewedEnds(Dictionary<MessageQueue, TopicOffset> queues
     public DateTimeOffset After(string brokerName) =>
         DateTimeOffset.FromUnixTimeMilliseconds(On(brokerName).Select(static one => one.LastUpdateTimestamp).DefaultIfEmpty().Max() + 1);
 
-    /// <summary>The number of messages that a broker has ever stored in the topic.</summary>
     public long Total(string brokerName) => On(brokerName).Sum(static one => one.MaxOffset);
 
     private IEnumerable<TopicOffset> On(string brokerName) =>

@@ -1,8 +1,7 @@
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
-/// <summary>A message with the broker that has it.</summary>
 internal sealed record ExportedRecord(string Broker, MessageRecord Record);
 
 /// <summary>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
@@ -15,7 +15,6 @@ internal sealed class RecentRoutes(OperationContext call)
     private readonly ConcurrentDictionary<string, (TopicRouteData Route, long ReadAt)> _routes = [];
     private readonly ConcurrentDictionary<string, long> _awaySince = [];
 
-    /// <exception cref="OperationException">The topic doesn't exist.</exception>
     public async Task<TopicRouteData> OfAsync(string topic)
     {
         if (_routes.TryGetValue(topic, out var known) && Stopwatch.GetElapsedTime(known.ReadAt) < RouteAge) return known.Route;

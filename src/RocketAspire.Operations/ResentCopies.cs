@@ -153,7 +153,7 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
                 return Array.Exists(found, records => records.Exists(matches));
             }
         }
-        catch (Remoting.RemotingConnectException)
+        catch (RemotingConnectException)
         {
             Routes.NoteAway(master);
             call.Note($"broker {master} can't be reached, so a dead letter whose copy is there counts as not resent");

@@ -1,6 +1,5 @@
 namespace RocketAspire.Operations;
 
-/// <summary>Hides the settings of a node that contain a password or a key.</summary>
 internal static class SecretSettings
 {
     /// <summary>Stands for a secret in each answer.</summary>

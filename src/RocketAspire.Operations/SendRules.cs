@@ -1,8 +1,6 @@
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
-using RocketAspire.Protocol.Bodies;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Operations;
 

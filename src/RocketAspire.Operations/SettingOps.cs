@@ -12,8 +12,7 @@ namespace RocketAspire.Operations;
 /// <param name="Remark">What the user should know, such as that the value takes effect at the next start.</param>
 internal sealed record SettingChange(string Node, string Key, string Before, string After, string? Remark = null);
 
-/// <summary>Plans changes of the settings of running brokers, name servers and controllers.</summary>
-/// <remarks>Apache's nodes answer with success for an unknown name and for a value that they can't read, and change nothing.</remarks>
+/// <summary>Apache's nodes answer with success for an unknown name and for a value that they can't read, and change nothing.</summary>
 internal static class SettingOps
 {
     public const string NextStart = "takes effect at the next start";

@@ -5,12 +5,10 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
-/// <summary>The change of one entry in a master's table.</summary>
 internal interface ITableWrite<TEntry>
 {
     BrokerEndpoint Master { get; }
 
-    /// <summary>Sends the request for this entry alone.</summary>
     Task SendAsync(OperationContext call);
 
     void WriteListItem(FastJsonWriter json);
@@ -32,7 +30,6 @@ internal sealed class TableWriter<TEntry>(
     /// <summary>With <c>enableSingleTopicRegister</c>, a broker registers one topic after the other before it answers.</summary>
     private const int MostInList = 250;
 
-    /// <summary>Sends the writes, and reads each master's table back.</summary>
     /// <exception cref="RocketMQPartialChangeException">A master refused a change, didn't answer, or doesn't show it.</exception>
     public Task WriteAsync(OperationContext call, string failure, IEnumerable<ITableWrite<TEntry>> writes)
     {

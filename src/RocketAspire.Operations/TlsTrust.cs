@@ -1,16 +1,14 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Remoting.Tls;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations;
 
-/// <summary>What the switches <c>--trust</c> and <c>--trust-any</c> of the tool and the console mean.</summary>
 internal static partial class TlsTrust
 {
     public const string Advice = "give the root of a certificate that names the node with --trust FILE, or skip the check with --trust-any";
 
     /// <param name="roots">A PEM file; null: the system's roots.</param>
     /// <param name="trustsAny">Skips the check. Beside a file of roots it skips only the name, for nodes whose addresses change.</param>
-    /// <exception cref="InvalidDataException">The file can't be used.</exception>
     public static TlsClient Of(string? roots, bool trustsAny) =>
         !trustsAny ? TlsClient.CheckingName(roots)
         : roots is null ? TlsClient.TrustingAll

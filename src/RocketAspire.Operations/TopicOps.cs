@@ -1,13 +1,11 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Plans changes of topics. An empty list of brokers means all.</summary>
 internal static class TopicOps
 {
     /// <summary>A broker registers its changes in order, so the routes of its last ones stand for all.</summary>
@@ -96,7 +94,6 @@ internal static class TopicOps
             () => DeleteAsync(call, masters, [name]));
     }
 
-    /// <summary>Deletes topics, and reads each master's table back once.</summary>
     public static async Task DeleteAsync(OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names)
     {
         await call.ChangeEachAsync(names, name => call.Admin.Topics.DeleteAsync(name, call.Token)).ConfigureAwait(false);
@@ -139,7 +136,6 @@ internal static class TopicOps
             : unread.Where(one => one.Queue.BrokerName == brokerName && one.Skipped > 0).Select(static one => one.Queue.QueueId + 1)
                 .DefaultIfEmpty().Max();
 
-    /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
     public static async Task WriteAsync(OperationContext call, string failure, IReadOnlyList<TopicWrite> writes)
     {
         await Writer.WriteAsync(call, failure, writes).ConfigureAwait(false);
@@ -192,7 +188,6 @@ internal static class TopicOps
             return (master, table.TryGetValue(name, out var topic) ? DrainMark.Open(topic) : null, DrainMark.IsOn(table));
         })).ConfigureAwait(false);
 
-    /// <summary>Returns the range of messages that each queue holds.</summary>
     public static async Task<IReadOnlyList<OffsetMove>> QueuesAsync(OperationContext call, string name) =>
         [.. (await call.Admin.Topics.GetStatusAsync(name, call.Token).ConfigureAwait(false))
             .Select(static queue => new OffsetMove(queue.Key, queue.Value.MinOffset, queue.Value.MaxOffset))];

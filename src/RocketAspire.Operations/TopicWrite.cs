@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
 
-/// <summary>The checked settings that one master gets for a topic.</summary>
 /// <param name="Before">Null: the master lacks the topic.</param>
 /// <param name="After">Its attributes are only those that change, because brokers refuse a repeated unchangeable one.</param>
 internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, TopicConfig After) : ITableWrite<TopicConfig>

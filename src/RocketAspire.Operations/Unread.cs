@@ -1,6 +1,5 @@
 namespace RocketAspire.Operations;
 
-/// <summary>A number of messages that consumers have yet to read.</summary>
 /// <param name="MayBeMore">A part couldn't be counted, so a count of 0 proves nothing.</param>
 internal readonly record struct Unread(long Count, bool MayBeMore = false)
 {

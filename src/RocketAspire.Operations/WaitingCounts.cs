@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations.Pops;
 using RocketAspire.Operations.Reading;

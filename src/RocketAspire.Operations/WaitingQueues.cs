@@ -7,7 +7,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Lists the timed messages and open transactions that brokers keep in internal topics.</summary>
 internal static class WaitingQueues
 {
     /// <summary>The offsets of this group tell how far a broker has checked its transactions.</summary>
@@ -45,7 +44,6 @@ internal static class WaitingQueues
         return new(found, reachedLimit: false);
     }
 
-    /// <summary>Returns what <paramref name="keep"/> makes of each open transaction's message.</summary>
     /// <param name="most">The number of half messages that it examines.</param>
     public static async Task<Limited<T>> OpenHalvesAsync<T>(BrokerReader master, int most, Func<MessageRecord, T> keep)
     {

@@ -26,7 +26,6 @@ internal static class LoopbackBypass
     }
 
     /// <summary>Returns the variables to set, in both spellings, because programs differ in which one they prefer.</summary>
-    /// <param name="read">Returns the value of an environment variable.</param>
     internal static (string Name, string Value)[] Variables(Func<string, string?> read)
     {
         // With no_proxy alone, Python would stop using the system proxy.

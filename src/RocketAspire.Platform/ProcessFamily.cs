@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 
 namespace RocketAspire.Platform;
 
-/// <summary>A program with all processes that it starts.</summary>
 internal abstract class ProcessFamily(Process first)
 {
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGQUIT, PosixSignal.SIGHUP];
@@ -13,7 +12,6 @@ internal abstract class ProcessFamily(Process first)
     /// <summary>Runs a program to its end, passes signals on to it, and then ends the processes that it has left.</summary>
     /// <param name="signalled">Tells of a signal before the start. Later, the program decides what a signal means.</param>
     /// <param name="abort">Ends the program.</param>
-    /// <returns>The program's exit code.</returns>
     /// <exception cref="System.ComponentModel.Win32Exception">The system can't run the program.</exception>
     public static async Task<int> RunAsync(ProcessStartInfo start, CancellationToken signalled, CancellationToken abort)
     {
@@ -44,6 +42,5 @@ internal abstract class ProcessFamily(Process first)
     /// <summary>Passes on a signal that this process has received, unless the family has received it too.</summary>
     protected abstract void Pass(PosixSignal signal);
 
-    /// <summary>Ends the members that still run.</summary>
     protected abstract Task EndAsync();
 }

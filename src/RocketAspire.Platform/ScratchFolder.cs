@@ -20,7 +20,6 @@ internal sealed class ScratchFolder : IDisposable
 
     private const int MaxOwnerBytes = 512;
 
-    /// <summary>What the names of all such folders start with.</summary>
     private const string Start = "rocket";
 
     private static int _hasSwept;
@@ -112,7 +111,7 @@ internal sealed class ScratchFolder : IDisposable
         if (HasFailure(Path))
         {
             _owner.Dispose();
-            // Without this file, the starts of earlier releases leave the folder alone too.
+            // Later starts leave a folder without this file alone.
             SystemFiles.Current.DeleteFile(OwnerPath(Path));
             return;
         }

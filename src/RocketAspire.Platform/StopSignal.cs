@@ -26,10 +26,8 @@ internal sealed class StopSignal : IDisposable
         PosixSignalRegistration.Create(PosixSignal.SIGHUP, Handle),
     ];
 
-    /// <summary>Completes when a signal asks for a stop.</summary>
     public Task Asked => _asked.Task;
 
-    /// <summary>Cancelled when a signal asks for a stop.</summary>
     public CancellationToken Token => _cancel.Token;
 
     public void Dispose()

@@ -5,7 +5,6 @@ using RocketAspire.Platform.Windows;
 
 namespace RocketAspire.Platform;
 
-/// <summary>The operations on files and folders that differ between systems.</summary>
 internal abstract class SystemFiles
 {
     public const UnixFileMode PrivateFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -16,7 +15,6 @@ internal abstract class SystemFiles
         : OperatingSystem.IsLinux() ? new LinuxFiles()
         : new MacFiles();
 
-    /// <summary>The environment variable that names the temporary folder.</summary>
     public abstract string TemporaryFolderVariable { get; }
 
     /// <summary>A temporary folder that is the same for all users, where the system has one.</summary>
@@ -31,19 +29,15 @@ internal abstract class SystemFiles
     /// <remarks>An unchanged text tells the store that the page cache has kept all written data, so recovery has less to check.</remarks>
     public abstract string BootId();
 
-    /// <summary>Whether every usual file system allows this name.</summary>
     public static bool IsPortableName(string name) => WindowsNames.IsAllowed(name);
 
-    /// <summary>Whether a file or folder may have this name.</summary>
     public virtual bool IsAllowedName(string name) => true;
 
     /// <summary>Whether a folder in the temporary folder is this user's. Windows and macOS give each user a temporary folder.</summary>
     public virtual bool BelongsToUser(string path) => true;
 
-    /// <summary>Whether the error means that the disk or the user's quota is full.</summary>
     public abstract bool IsFull(IOException error);
 
-    /// <summary>The size and the free space of the disk that holds the folder.</summary>
     /// <exception cref="IOException">The system doesn't tell.</exception>
     public virtual DiskRoom RoomOf(string folder)
     {
@@ -91,10 +85,8 @@ internal abstract class SystemFiles
     /// <summary>Does nothing on Windows. It doesn't follow a link.</summary>
     public abstract void SetOwner(string path, int user, int group);
 
-    /// <summary>Creates a folder that only this user may open.</summary>
     public abstract DirectoryInfo CreatePrivateFolder(string path);
 
-    /// <summary>Creates a file that only this user may read.</summary>
     /// <param name="modeOf">A file whose mode the new one takes instead, if it exists.</param>
     public abstract FileStream CreatePrivateFile(string path, string? modeOf = null);
 
@@ -106,7 +98,6 @@ internal abstract class SystemFiles
         file.Write(System.Text.Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>Renames a file, and replaces one that has the new name.</summary>
     public void Replace(string from, string to) => Change(() => File.Move(from, to, overwrite: true));
 
     /// <summary>Renames a folder or a file. The new name must be free.</summary>

@@ -6,7 +6,6 @@ using RocketAspire.Platform.Windows;
 
 namespace RocketAspire.Platform;
 
-/// <summary>The operations on ports and sockets that differ between systems.</summary>
 internal abstract class SystemPorts
 {
     public static SystemPorts Current { get; } =
@@ -23,7 +22,6 @@ internal abstract class SystemPorts
     /// <summary>The process that listens on the port, such as <c>process 4711 (java)</c>; null when none is known.</summary>
     public virtual string? DescribeListener(int port) => null;
 
-    /// <summary>Why a bind has failed, in words for the user.</summary>
     public virtual string Explain(SocketException error) => error.Message;
 
     /// <summary>Lets a connection to a closed port of this machine fail at once.</summary>

@@ -5,7 +5,6 @@ using RocketAspire.Platform.Windows;
 
 namespace RocketAspire.Platform;
 
-/// <summary>The operations on processes that differ between systems.</summary>
 /// <remarks>
 /// On Linux and macOS, a signal goes to the process's whole group when it leads one: a script that is killed or paused alone leaves its
 /// Java running.
@@ -104,7 +103,6 @@ internal abstract class SystemProcesses
 
     protected virtual IEnumerable<string> ProgramNames(string command) => [command];
 
-    /// <summary>Lists the processes of this machine with the ids of their parents.</summary>
     protected abstract IEnumerable<(int Id, int Parent)> Parents();
 
     /// <summary>Whether the parent's id that <see cref="Parents"/> reports still means that process.</summary>

@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Accounts;
@@ -21,7 +20,6 @@ internal sealed class ToolPublisher(PublishRequest request, ClusterPlan plan, De
         "metricsPromExporterPort",
     ];
 
-    /// <exception cref="RocketMQSettingException">The cluster can't be published, or the folder belongs to an AppHost.</exception>
     public PublishedCluster Into(FormerFolder folder)
     {
         var placed = (request with { Publisher = Publisher.Tool }).Into(folder);

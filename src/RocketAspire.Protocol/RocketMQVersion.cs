@@ -4,8 +4,7 @@ namespace RocketAspire.Protocol;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/MQVersion.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RocketMQVersion
+internal static class RocketMQVersion
 {
     /// <summary>3.0.7: the first whose clients take calls about offsets.</summary>
     public const int V3_0_7 = 28;

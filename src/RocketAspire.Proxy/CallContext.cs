@@ -30,7 +30,6 @@ internal sealed class CallContext
     /// <summary>Null when the client sent none.</summary>
     public string? ClientVersion => Header("x-mq-client-version");
 
-    /// <summary>As the client spells it.</summary>
     public string Language => Header("x-mq-language") ?? "OTHER";
 
     /// <summary>
@@ -66,7 +65,6 @@ internal sealed class CallContext
     /// <summary>Cancelled when the client is gone or its deadline is over, so that no answer is needed.</summary>
     public CancellationToken Gone { get; }
 
-    /// <summary>Cancelled when the proxy stops.</summary>
     public CancellationToken Stopping { get; }
 
     /// <summary>Cancelled with either.</summary>

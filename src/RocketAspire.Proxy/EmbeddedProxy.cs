@@ -12,7 +12,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Callbacks;
 using RocketAspire.Proxy.Calls;
@@ -27,7 +26,7 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Proxy;
 
 /// <summary>A running proxy: gRPC and optionally remoting towards clients, remoting towards the brokers of any RocketMQ cluster.</summary>
-public sealed class EmbeddedProxy : IAsyncDisposable
+internal sealed class EmbeddedProxy : IAsyncDisposable
 {
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(3);
 

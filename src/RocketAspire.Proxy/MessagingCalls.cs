@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Calls;
 using RocketAspire.Proxy.Cluster;
@@ -10,7 +11,6 @@ using Status = RocketAspire.Proxy.V2.Status;
 
 namespace RocketAspire.Proxy;
 
-/// <summary>The handlers of all calls.</summary>
 internal sealed record GrpcCalls(
     QueryRouteCall QueryRoute,
     QueryAssignmentCall QueryAssignment,
@@ -206,7 +206,7 @@ internal sealed class MessagingCalls(
         ?? (string.IsNullOrWhiteSpace(call.ClientId) ? Statuses.Of(Code.ClientIdRequired, "client id cannot be empty") : null);
 
     private static bool IsExpected(Exception e, CallContext call) =>
-        ClusterFailure.Matches(e) || (e is OperationCanceledException && call.Ended.IsCancellationRequested);
+        ClusterFailure.Matches(e) || e is RemotingFrameException || (e is OperationCanceledException && call.Ended.IsCancellationRequested);
 
     /// <summary>The error that makes gRPC clients try another proxy, or this one after its restart.</summary>
     private static RpcException Stops() => new(new Grpc.Core.Status(StatusCode.Unavailable, "the proxy stops"));

@@ -4,7 +4,7 @@ namespace RocketAspire.Proxy;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/config/ProxyConfig.java
 /// </remarks>
-public sealed record ProxyLimits
+internal sealed record ProxyLimits
 {
     /// <summary>Names and values of a message's own properties, in bytes.</summary>
     public int MaxUserPropertyBytes { get; init; } = 16 * 1024;
@@ -20,14 +20,11 @@ public sealed record ProxyLimits
     /// <summary>How long popped messages are invisible whose receipts this proxy renews.</summary>
     public TimeSpan DefaultInvisibleTime { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Shortest invisible time of received messages.</summary>
     public TimeSpan MinReceiveInvisibleTime { get; init; } = TimeSpan.FromSeconds(10);
 
     public TimeSpan MaxInvisibleTime { get; init; } = TimeSpan.FromHours(12);
 
-    /// <summary>Shortest wait for messages.</summary>
     public TimeSpan MinPollingTime { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Longest wait for messages.</summary>
     public TimeSpan MaxPollingTime { get; init; } = TimeSpan.FromSeconds(20);
 }

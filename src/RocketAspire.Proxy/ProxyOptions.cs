@@ -1,7 +1,6 @@
 using System.Net;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 
 namespace RocketAspire.Proxy;
@@ -10,7 +9,7 @@ namespace RocketAspire.Proxy;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/config/ProxyConfig.java
 /// </remarks>
-public sealed record ProxyOptions
+internal sealed record ProxyOptions
 {
     /// <summary>Name servers as <c>ip:port</c>.</summary>
     public required IReadOnlyList<string> NameServers { get; init; }
@@ -62,13 +61,11 @@ public sealed record ProxyOptions
     /// </summary>
     public ImitatedRelease? BehaveLike { get; init; }
 
-    /// <summary>Whether a topic takes only messages of its kind.</summary>
     public bool ChecksMessageType { get; init; } = true;
 
     /// <summary>Longest wait for a broker's answer where the client gives no deadline.</summary>
     public TimeSpan SendTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Largest body of one message, in bytes.</summary>
     public int MaxMessageBytes { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Client.Popping;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Proxy.Clients;
 using RocketAspire.Proxy.Cluster;
 
@@ -54,8 +54,6 @@ internal sealed class ReceiptRenewal(
         public int Failures { get; set; }
     }
 
-    public int Count => _entries.Count;
-
     public void Add(string clientId, string group, string topic, string messageId, ReceiptHandle handle, int reconsumeTimes)
     {
         if (_entries.Count < MaxEntries)
@@ -70,7 +68,6 @@ internal sealed class ReceiptRenewal(
         return entry.Current;
     }
 
-    /// <summary>Runs one round of renewals.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var soon = options.Time.GetUtcNow() + Ahead;

@@ -3,7 +3,6 @@ using Google.Protobuf.Reflection;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.V2;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy;
 
@@ -21,7 +20,6 @@ internal static class Statuses
 
     public static Status Ok => Of(Code.Ok);
 
-    /// <summary>The status of an answer, or the status itself.</summary>
     public static Status? In(IMessage answer) =>
         answer as Status ?? answer.Descriptor.FindFieldByName("status")?.Accessor.GetValue(answer) as Status;
 
@@ -48,13 +46,12 @@ internal static class Statuses
                 $"No topic route info in name server for the topic: {missing.Topic}"
             ),
             RocketMQResponseException answered => Of(answered.Code, answered.Remark),
+            RemotingFrameException => Of(Code.PayloadTooLarge, $"the request is too large, max is {RemotingFrame.MaxLength}"),
             RemotingTimeoutException => Of(Code.ProxyTimeout, exception.Message),
             _ => Of(Code.InternalServerError, exception.Message.ReplaceLineEndings(" ")),
         };
 
     /// <summary>The overall status of several entries: their status when they all agree.</summary>
-    /// <param name="statuses">One an entry.</param>
-    /// <param name="whenEmpty">The message when there is none.</param>
     public static Status Over(IEnumerable<Status> statuses, string whenEmpty)
     {
         Code? common = null;
@@ -80,6 +77,7 @@ internal static class Statuses
         ResponseCode.RequestCodeNotSupported => Code.NotImplemented,
         ResponseCode.TopicNotExist => Code.TopicNotFound,
         ResponseCode.NoPermission => Code.Forbidden,
+        ResponseCode.SubscriptionParseFailed => Code.IllegalFilterExpression,
         ResponseCode.LmqQuotaExceeded => Code.LiteTopicQuotaExceeded,
         ResponseCode.LiteSubscriptionQuotaExceeded => Code.LiteSubscriptionQuotaExceeded,
         ResponseCode.SubscriptionGroupNotExist => Code.ConsumerGroupNotFound,

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft;
 
-/// <summary>Counts the votes of one pre-vote or election round.</summary>
 internal sealed class Ballot(PeerTable peers)
 {
     private readonly Dictionary<string, MemberState> _granted = new(StringComparer.Ordinal);

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft;
 
-/// <summary>Puts a node's situation into words.</summary>
 internal static class Explanation
 {
     public static IReadOnlyList<PeerStatus> Peers(

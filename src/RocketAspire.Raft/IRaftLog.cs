@@ -2,7 +2,7 @@ namespace RocketAspire.Raft;
 
 /// <summary>The log as the core sees it: read only, the driver writes. The store in the broker, a model in the simulation.</summary>
 /// <remarks>Offsets are physical, in bytes, at records' boundaries.</remarks>
-public interface IRaftLog
+internal interface IRaftLog
 {
     /// <summary>First byte of the oldest file. Everything before it is committed.</summary>
     long Start { get; }

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft;
 
-/// <summary>Collects the core's output and builds the headers of messages.</summary>
 internal sealed class Outbox(string selfId, DurableState state)
 {
     private RaftOutput? _output;

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft;
 
-/// <summary>What this node knows of another one.</summary>
 internal sealed class Peer(string id)
 {
     public string Id => id;
@@ -34,7 +33,6 @@ internal sealed class PeerTable
         Majority = (Count / 2) + 1;
     }
 
-    /// <summary>All nodes but this one.</summary>
     public Peer[] Others { get; }
 
     /// <summary>Nodes in the group, this one too.</summary>

@@ -85,7 +85,6 @@ internal sealed class Progress(Peer peer, RaftOptions options)
         if (Probing) _probeSequence = Math.Min(_probeSequence, sequence);
     }
 
-    /// <summary>Records the member state that the peer has reported.</summary>
     public void IsMember(MemberState member, long end, long nowMs)
     {
         if (Member != member) SteadySinceMs = nowMs;

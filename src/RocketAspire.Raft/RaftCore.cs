@@ -6,7 +6,7 @@ namespace RocketAspire.Raft;
 /// The algorithm is Raft (https://raft.github.io/raft.pdf) with pre-vote, leader check and leadership transfer (Ongaro's
 /// dissertation, https://github.com/ongardie/dissertation, 3.10, 6.4.1 and 9.6). Instead of an index stands a byte offset.
 /// </remarks>
-public sealed class RaftCore
+internal sealed class RaftCore
 {
     private readonly RaftOptions _options;
     private readonly IRaftLog _log;
@@ -52,7 +52,6 @@ public sealed class RaftCore
 
     public int Term => _state.Term;
 
-    /// <summary>The leader of <see cref="Term"/>, as far as this node knows.</summary>
     public string? LeaderId => _election.LeaderId;
 
     /// <summary>Whether this node leads, and a majority has answered it since it last stalled for an election timeout.</summary>
@@ -95,7 +94,6 @@ public sealed class RaftCore
         Settle();
     }
 
-    /// <summary>A message came from a peer.</summary>
     public void Step(RaftMessage message, long nowMs)
     {
         if (!Begin(nowMs)) return;

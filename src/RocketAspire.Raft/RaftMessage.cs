@@ -3,27 +3,24 @@ namespace RocketAspire.Raft;
 /// <param name="ToIncarnation">
 /// The receiver's incarnation as the sender knows it. A message to an earlier one is dropped. Empty only in <see cref="Hello"/>.
 /// </param>
-public readonly record struct RaftHeader(string From, string To, string Incarnation, string ToIncarnation, int Term);
+internal readonly record struct RaftHeader(string From, string To, string Incarnation, string ToIncarnation, int Term);
 
 /// <summary>A one-way message between two nodes of a group. It may be lost, duplicated, delayed or reordered.</summary>
-public abstract record RaftMessage(RaftHeader Header);
+internal abstract record RaftMessage(RaftHeader Header);
 
 /// <summary>Asks whether the receiver would vote for the sender in the next term. It changes the state of neither node.</summary>
 /// <param name="LastTerm">Term of the last record.</param>
-/// <param name="LastOffset">End of the log.</param>
-public sealed record PreVote(RaftHeader Header, int LastTerm, long LastOffset) : RaftMessage(Header);
+internal sealed record PreVote(RaftHeader Header, int LastTerm, long LastOffset) : RaftMessage(Header);
 
 /// <param name="NextTerm">The term that was asked about.</param>
-/// <param name="Member">The voter's state.</param>
-public sealed record PreVoteAnswer(RaftHeader Header, int NextTerm, bool Granted, MemberState Member) : RaftMessage(Header);
+internal sealed record PreVoteAnswer(RaftHeader Header, int NextTerm, bool Granted, MemberState Member) : RaftMessage(Header);
 
 /// <param name="Header">Its term is the one that the candidate wants to lead.</param>
 /// <param name="LastTerm">Term of the last record.</param>
-/// <param name="LastOffset">End of the log.</param>
 /// <param name="Transfer">The leader requested this election, so a voter doesn't refuse because it still hears the leader.</param>
-public sealed record Vote(RaftHeader Header, int LastTerm, long LastOffset, bool Transfer) : RaftMessage(Header);
+internal sealed record Vote(RaftHeader Header, int LastTerm, long LastOffset, bool Transfer) : RaftMessage(Header);
 
-public sealed record VoteAnswer(RaftHeader Header, bool Granted, MemberState Member) : RaftMessage(Header);
+internal sealed record VoteAnswer(RaftHeader Header, bool Granted, MemberState Member) : RaftMessage(Header);
 
 /// <summary>Records that follow a prefix, or (without bytes) a heartbeat that asks whether the prefix is there.</summary>
 /// <param name="PrevOffset">Where the bytes begin.</param>
@@ -31,7 +28,7 @@ public sealed record VoteAnswer(RaftHeader Header, bool Granted, MemberState Mem
 /// <param name="EntryTerm">Term of the bytes.</param>
 /// <param name="Bytes">Whole records of one term.</param>
 /// <param name="Sequence">Rising; the answer repeats it.</param>
-public sealed record Append(
+internal sealed record Append(
     RaftHeader Header,
     long PrevOffset,
     int PrevTerm,
@@ -45,11 +42,10 @@ public sealed record Append(
 /// <param name="Rejected">The prefix isn't there: look at <paramref name="End"/> and <paramref name="Terms"/>.</param>
 /// <param name="Match">The log agrees with the leader's so far, and may be acknowledged.</param>
 /// <param name="Verified">The log agrees with the leader's so far, written but maybe not fsynced.</param>
-/// <param name="End">End of the follower's log.</param>
 /// <param name="Terms">When rejected: the newest terms of the follower that begin before the prefix's end.</param>
 /// <param name="TermsCut">The follower has older terms than those listed.</param>
 /// <param name="Member">Only a voter's match is counted.</param>
-public sealed record AppendAnswer(
+internal sealed record AppendAnswer(
     RaftHeader Header,
     long Sequence,
     bool Rejected,
@@ -64,12 +60,9 @@ public sealed record AppendAnswer(
 /// <summary>Identifies a node, as a question or an answer. It is the only message that is sent to a peer of unknown incarnation.</summary>
 /// <param name="IsAnswer">False asks the receiver to identify itself too.</param>
 /// <param name="Round">The asker's count, repeated in the answer.</param>
-/// <param name="Group">Name of the group.</param>
 /// <param name="PeerIds">As configured at the sender.</param>
-/// <param name="Member">The sender's member state.</param>
 /// <param name="Record">The founding record of the sender's group, if it has one.</param>
-/// <param name="End">End of its log.</param>
-public sealed record Hello(
+internal sealed record Hello(
     RaftHeader Header,
     bool IsAnswer,
     long Round,
@@ -83,10 +76,10 @@ public sealed record Hello(
 /// <summary>
 /// Makes a learner a voter once it holds the leader's log up to the offset, which covers all that it may have acknowledged before.
 /// </summary>
-public sealed record JoinConfirm(RaftHeader Header, long Barrier) : RaftMessage(Header);
+internal sealed record JoinConfirm(RaftHeader Header, long Barrier) : RaftMessage(Header);
 
 /// <summary>Sent by a leader that transfers leadership: the receiver starts an election at once.</summary>
-public sealed record TimeoutNow(RaftHeader Header) : RaftMessage(Header);
+internal sealed record TimeoutNow(RaftHeader Header) : RaftMessage(Header);
 
 /// <summary>
 /// Tells a peer to restart its log at the start of a file, because the leader has deleted the records that the peer lacks.
@@ -96,5 +89,5 @@ public sealed record TimeoutNow(RaftHeader Header) : RaftMessage(Header);
 /// <param name="Tables">The metadata as of some offset at or after <paramref name="Start"/>. Empty when it leaves the core: the driver puts
 /// it in before it sends.</param>
 /// <param name="Sequence">Rising; the answer repeats it.</param>
-public sealed record InstallBase(RaftHeader Header, long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables, long Sequence)
+internal sealed record InstallBase(RaftHeader Header, long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables, long Sequence)
     : RaftMessage(Header);

@@ -11,7 +11,7 @@ namespace RocketAspire.Raft;
 /// Integers are little-endian, texts are UTF-8 behind a length of 2 bytes, lists behind a count of 4, bytes behind a
 /// length of 4. The checksum is over everything behind it.
 /// </remarks>
-public static class RaftMessageCodec
+internal static class RaftMessageCodec
 {
     /// <summary>No message is longer: the longest record of a log, or the metadata of a base.</summary>
     public const int MaxBytes = 64 << 20;
@@ -19,7 +19,6 @@ public static class RaftMessageCodec
     private const byte Version = 1;
     private const int ChecksumSize = 4;
 
-    /// <summary>Length of the encoded message.</summary>
     /// <exception cref="ArgumentException">It would be longer than <see cref="MaxBytes"/>, or a text longer than 65,535 bytes.</exception>
     public static int Measure(RaftMessage message)
     {

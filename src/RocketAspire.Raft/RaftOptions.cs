@@ -1,7 +1,7 @@
 namespace RocketAspire.Raft;
 
 /// <summary>What a node knows of its group. All nodes must have the same <see cref="Group"/> and <see cref="PeerIds"/>.</summary>
-public sealed record RaftOptions
+internal sealed record RaftOptions
 {
     /// <summary>Name of the group (dLegerGroup).</summary>
     public required string Group { get; init; }

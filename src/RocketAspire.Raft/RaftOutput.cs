@@ -2,18 +2,18 @@ namespace RocketAspire.Raft;
 
 /// <param name="Offset">The log's end, at which the bytes are appended.</param>
 /// <param name="Bytes">Whole records of one term.</param>
-public readonly record struct RaftWrite(long Offset, ReadOnlyMemory<byte> Bytes);
+internal readonly record struct RaftWrite(long Offset, ReadOnlyMemory<byte> Bytes);
 
 /// <param name="Start">The log is emptied and begins here, a file's start.</param>
 /// <param name="Terms">Terms before it; durable together with the empty log.</param>
 /// <param name="Tables">The metadata that belong to it.</param>
-public sealed record RaftReset(long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables);
+internal sealed record RaftReset(long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables);
 
 /// <summary>
 /// What the driver has to do, in the order of the members, all of it before it calls the core again (only messages may go later, or be
 /// lost).
 /// </summary>
-public sealed class RaftOutput
+internal sealed class RaftOutput
 {
     public static readonly RaftOutput Nothing = new();
 

@@ -1,6 +1,6 @@
 namespace RocketAspire.Raft;
 
-public enum RaftRole
+internal enum RaftRole
 {
     /// <summary>Has no vote: a new node whose group isn't formed yet, or one that lost its data and copies it.</summary>
     Learner,
@@ -11,7 +11,7 @@ public enum RaftRole
 }
 
 /// <summary>Whether a node's votes and acknowledgements count. The numbers are stored on disk and sent on the wire.</summary>
-public enum MemberState
+internal enum MemberState
 {
     /// <summary>New: neither voted nor stored anything, and doesn't know yet whether its group is new too.</summary>
     Blank = 0,

@@ -5,7 +5,7 @@ namespace RocketAspire.Raft;
 /// <param name="Incarnations">
 /// Incarnations by peer id. A node that finds its own here is a voter, because it can't have voted or acknowledged anything before.
 /// </param>
-public sealed record GroupRecord(int Number, IReadOnlyDictionary<string, string> Incarnations);
+internal sealed record GroupRecord(int Number, IReadOnlyDictionary<string, string> Incarnations);
 
 /// <summary>What must survive a restart. The driver fsyncs it before it carries out anything else of the same output.</summary>
 /// <param name="Term">Highest term seen.</param>
@@ -17,7 +17,7 @@ public sealed record GroupRecord(int Number, IReadOnlyDictionary<string, string>
 /// <param name="Group">Null until a group is formed.</param>
 /// <param name="CommitFloor">The log was at least this long, durable and committed, in bytes; a log that ends before is damaged.</param>
 /// <param name="HasLog">The log has held durable bytes, so an empty log means that it was deleted.</param>
-public sealed record RaftState(
+internal sealed record RaftState(
     int Term,
     string? VotedFor,
     string Incarnation,
@@ -27,7 +27,6 @@ public sealed record RaftState(
     bool HasLog
 )
 {
-    /// <summary>A node without state file and without log.</summary>
     public static RaftState NewNode(Random random) => new(0, null, NewIncarnation(random), MemberState.Blank, null, 0, HasLog: false);
 
     /// <summary>A node whose state can't be read though it has a log.</summary>

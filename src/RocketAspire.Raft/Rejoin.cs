@@ -40,7 +40,6 @@ internal sealed class Rejoin
 
     public void ElectedByAll() => _isCommitted = true;
 
-    /// <param name="logEnd">The end of the leader's log.</param>
     /// <param name="termStart">Where the leader's own term begins in it.</param>
     public void LogGrew(long logEnd, long termStart)
     {

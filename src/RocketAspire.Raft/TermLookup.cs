@@ -57,7 +57,6 @@ internal static class TermLookup
     }
 
     /// <summary>The end of the longest prefix that a leader and a follower surely share, no longer than the limit.</summary>
-    /// <param name="mine">The leader's terms.</param>
     /// <param name="theirs">The follower's newest terms, each once.</param>
     /// <param name="theirsCut">The follower has older terms than those listed.</param>
     /// <param name="limit">Upper bound: the follower's end, or the offset that it rejected.</param>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RocketAspire.Remoting;
 
 /// <summary>
@@ -9,5 +7,4 @@ namespace RocketAspire.Remoting;
 /// <param name="Silence">For how long a silent server is normal; zero: the call waits its full time.</param>
 /// <param name="CanMove">Whether the caller has another server to ask. Otherwise the call is only given up when its server was
 /// replaced.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct CallPatience(TimeSpan Silence, bool CanMove);
+internal readonly record struct CallPatience(TimeSpan Silence, bool CanMove);

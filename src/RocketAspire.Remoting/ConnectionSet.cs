@@ -18,8 +18,6 @@ internal sealed class ConnectionSet : IDisposable
 
     public ICollection<RemotingConnection> Connections => _connections.Keys;
 
-    public int Count => _connections.Count;
-
     public void Run(RemotingConnection connection)
     {
         // The entry comes first: a connection that ends at once must find it to remove.

@@ -148,7 +148,7 @@ internal sealed class FramePump(
         }
         catch (RemotingHeaderException e)
         {
-            Log.BadHeader(logger, connection.RemoteAddress, e.Message);
+            RemotingLog.BadHeader(logger, connection.RemoteAddress, e.Message);
             if (e.CreateResponse() is { } refusal) connection.Write(refusal);
             command = null;
             return true;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace RocketAspire.Remoting;
 
 /// <summary>Work that a processor combines for all requests that arrived at once. See <see cref="RemotingConnection.Gather{T}"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGatheredWork
+internal interface IGatheredWork
 {
     /// <summary>
     /// Does the work, when no further request will join. Called once, on the connection's reading thread, and must not block. The answers

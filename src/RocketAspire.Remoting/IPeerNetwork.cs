@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 
@@ -12,8 +11,7 @@ namespace RocketAspire.Remoting;
 /// A peer is called as its group calls it: a DLedger node by its <c>dLegerSelfId</c> (<c>n1</c>), a node of a master/slave group by
 /// its <c>brokerId</c> (<c>0</c>), a name server <see cref="PeerNetwork.NameServer"/>. Null is a client.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPeerNetwork
+internal interface IPeerNetwork
 {
     /// <summary>
     /// Connects the socket. The stream owns it then; each write to the stream is one whole piece of the protocol spoken on it.
@@ -34,9 +32,7 @@ public interface IPeerNetwork
     ValueTask IdentifyAsync(Stream stream, string peer, CancellationToken cancellationToken);
 }
 
-/// <summary>The network as it is.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerNetwork
+internal static class PeerNetwork
 {
     /// <summary>What all name servers are called as peers.</summary>
     public const string NameServer = "namesrv";

@@ -2,10 +2,8 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Remoting;
 
-/// <summary>Serves one request code.</summary>
-public interface IRequestProcessor
+internal interface IRequestProcessor
 {
-    /// <summary>The request code; see <see cref="RequestCode"/>.</summary>
     int Code { get; }
 
     /// <summary>
@@ -20,7 +18,6 @@ public interface IRequestProcessor
     /// <see cref="RemotingConnection.Respond(RemotingCommand, RemotingCommand)"/>). An exception is answered with SYSTEM_ERROR
     /// and one line.
     /// </summary>
-    /// <param name="connection">Where the request came in.</param>
     /// <param name="request">The request; its memory is the processor's to keep.</param>
     /// <param name="cancellationToken">Cancelled when the connection closes.</param>
     ValueTask<RemotingCommand?> ProcessAsync(RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken);

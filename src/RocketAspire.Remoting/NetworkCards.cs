@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.NetworkInformation;
 
 namespace RocketAspire.Remoting;
@@ -6,8 +5,7 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// Lists this machine's network interfaces, and tolerates one that disappears meanwhile, as those of containers do.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NetworkCards
+internal static class NetworkCards
 {
     private const int Tries = 20;
 

@@ -1,14 +1,10 @@
-using System.ComponentModel;
-
 namespace RocketAspire.Remoting;
 
 /// <summary>
 /// Limits the unsent bytes of all connections together. Each connection has its own limit, but a thousand of them add up. While the
 /// budget is spent, a connection reads no request until its peer has taken the pending answers.
 /// </summary>
-/// <param name="bytes">Unsent bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OutputBudget(long bytes)
+internal sealed class OutputBudget(long bytes)
 {
     private const long Least = 32L * 1024 * 1024;
     private const long Most = 128L * 1024 * 1024;

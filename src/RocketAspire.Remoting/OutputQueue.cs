@@ -37,7 +37,6 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
         _budget = options.OutputBudget;
     }
 
-    /// <summary>Bytes that wait for the next flush.</summary>
     public int PendingBytes => Volatile.Read(ref _pending).Length;
 
     /// <summary>Nothing that is written goes anywhere any more.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -12,8 +11,7 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// Sends requests to servers. It opens one connection for each address on first use and after a loss; concurrent callers share the attempt.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemotingClient : IAsyncDisposable
+internal sealed class RemotingClient : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, Slot> _slots = new(StringComparer.Ordinal);
     private readonly RemotingClientOptions _options;
@@ -22,7 +20,6 @@ public sealed class RemotingClient : IAsyncDisposable
     private readonly ILogger _logger;
     private int _disposed;
 
-    /// <param name="options">Limits and times.</param>
     /// <param name="callbacks">What servers may ask of this side (group changed, check transaction…).</param>
     public RemotingClient(RemotingClientOptions options, ILoggerFactory loggerFactory, IEnumerable<IRequestProcessor>? callbacks = null)
     {
@@ -35,7 +32,6 @@ public sealed class RemotingClient : IAsyncDisposable
     /// <summary>Raised once for each connection that ended, with the address it was made for.</summary>
     public event Action<string, RemotingConnection>? ConnectionClosed;
 
-    /// <summary>Addresses with an open connection.</summary>
     public IReadOnlyCollection<string> ConnectedAddresses =>
         [.. _slots.Where(static entry => entry.Value.Open is not null).Select(static entry => entry.Key)];
 
@@ -180,7 +176,7 @@ public sealed class RemotingClient : IAsyncDisposable
                 MaxFrameLength = RemotingFrame.MaxAnswerLength,
             };
             if (!isSpare) connection.Closed += ended => ConnectionClosed?.Invoke(address, ended);
-            Log.Connected(_logger, address);
+            RemotingLog.Connected(_logger, address);
             _connections.Run(connection);
             return connection;
         }
@@ -217,7 +213,6 @@ public sealed class RemotingClient : IAsyncDisposable
 
     private static string Host(string address) => address[..address.LastIndexOf(':')].Trim('[', ']');
 
-    /// <summary>The connection of one address, or the attempt to make it.</summary>
     private sealed class Slot
     {
         private readonly Lock _gate = new();

@@ -10,7 +10,7 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Remoting;
 
 /// <summary>One TCP connection that speaks remoting, the same on both sides: either may ask, either may answer.</summary>
-public sealed class RemotingConnection
+internal sealed class RemotingConnection
 {
     private static readonly TimeSpan LastSendGrace = TimeSpan.FromSeconds(1);
 
@@ -33,8 +33,6 @@ public sealed class RemotingConnection
 
     /// <param name="socket">Connected.</param>
     /// <param name="stream">What is read and written: the socket itself, or what the peer network put around it. Owns the socket.</param>
-    /// <param name="dispatcher">Answers what the peer asks.</param>
-    /// <param name="options">Limits and times.</param>
     internal RemotingConnection(Socket socket, Stream stream, RequestDispatcher dispatcher, RemotingOptions options, ILogger logger)
     {
         _socket = socket;
@@ -69,12 +67,10 @@ public sealed class RemotingConnection
     /// </summary>
     public string PeerAddress { get => field ?? RemoteAddress; internal init; }
 
-    /// <summary>The largest frame that this side reads, in bytes.</summary>
     internal int MaxFrameLength { get; init; } = RemotingFrame.MaxLength;
 
     public bool IsOpen => Volatile.Read(ref _closeReason) is null;
 
-    /// <summary>Cancelled when the connection ends.</summary>
     public CancellationToken ConnectionClosed { get; }
 
     internal IReadOnlyList<KeyValuePair<string, object?>> MetricLabels => (_options as RemotingServerOptions)?.MetricLabels ?? [];
@@ -106,15 +102,12 @@ public sealed class RemotingConnection
         }
     }
 
-    /// <summary>What this connection carries of that type, or null.</summary>
     public T? GetTag<T>()
         where T : class => _tags.Get<T>();
 
-    /// <summary>The tag of that type, made on first use.</summary>
     public T GetOrAddTag<T>(Func<T> create)
         where T : class => _tags.GetOrAdd(create);
 
-    /// <summary>Puts the tag in the place of one of its type.</summary>
     public void SetTag<T>(T tag)
         where T : class => _tags.Set(tag);
 
@@ -206,7 +199,7 @@ public sealed class RemotingConnection
     internal void Close(string reason, string? warning)
     {
         if (Interlocked.CompareExchange(ref _closeReason, reason, null) is not null) return;
-        if (warning is not null) Log.ClosingForCause(_logger, RemoteAddress, warning);
+        if (warning is not null) RemotingLog.ClosingForCause(_logger, RemoteAddress, warning);
         _output.Close();
         Volatile.Read(ref _stream).Dispose();
     }
@@ -292,7 +285,7 @@ public sealed class RemotingConnection
         await DrainAsync(LastSendGrace).ConfigureAwait(false);
         _output.Close();
         await _stream.DisposeAsync().ConfigureAwait(false);
-        Log.Closed(_logger, RemoteAddress, _closeReason!);
+        RemotingLog.Closed(_logger, RemoteAddress, _closeReason!);
         try
         {
             Closed?.Invoke(this);
@@ -301,7 +294,7 @@ public sealed class RemotingConnection
         }
         catch (Exception e)
         {
-            Log.ClosedHandlerFailed(_logger, RemoteAddress, e);
+            RemotingLog.ClosedHandlerFailed(_logger, RemoteAddress, e);
         }
     }
 
@@ -331,7 +324,6 @@ public sealed class RemotingConnection
     /// <inheritdoc cref="CallTable.GiveUp"/>
     internal int GiveUp(bool replaced) => _calls.GiveUp(replaced);
 
-    /// <summary>Something came from the peer.</summary>
     internal void Heard()
     {
         Touch();

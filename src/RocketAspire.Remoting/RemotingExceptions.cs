@@ -1,6 +1,6 @@
-using System.Net;
+using RocketAspire.Remoting;
 
-namespace RocketAspire.Remoting;
+namespace RocketAspire.Client;
 
 /// <summary>No connection to the address could be made.</summary>
 public sealed class RemotingConnectException(string address, string reason, Exception? inner = null)
@@ -36,13 +36,4 @@ public sealed class RemotingSendException(string address, string reason)
 
     /// <summary>A later attempt can succeed.</summary>
     public bool IsTransient => true;
-}
-
-/// <summary>A port that the server was told to listen on can't be had.</summary>
-public sealed class RemotingBindException(IPEndPoint endpoint, string reason, Exception? inner = null)
-    : Exception($"can't listen on {endpoint}: {reason}", inner)
-{
-    public IPEndPoint Endpoint { get; } = endpoint;
-
-    public string Reason { get; } = reason;
 }

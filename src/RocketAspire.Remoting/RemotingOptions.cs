@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Remoting;
 
 /// <summary>Limits of one connection, on both sides.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public record RemotingOptions
+internal record RemotingOptions
 {
     /// <summary>A connection on which nothing was read or written for so long is closed. Apache: 120 s.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(120);
@@ -35,10 +33,8 @@ public record RemotingOptions
     public RemotingSender? Sender { get; init; }
 }
 
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemotingServerOptions : RemotingOptions
+internal sealed record RemotingServerOptions : RemotingOptions
 {
-    /// <summary>How long a stop waits for requests in work.</summary>
     public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Null: no TLS.</summary>
@@ -48,8 +44,7 @@ public sealed record RemotingServerOptions : RemotingOptions
     public IReadOnlyList<KeyValuePair<string, object?>> MetricLabels { get; init; } = [];
 }
 
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemotingClientOptions : RemotingOptions
+internal sealed record RemotingClientOptions : RemotingOptions
 {
     /// <summary>Apache: 3 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
@@ -8,8 +7,7 @@ namespace RocketAspire.Remoting;
 
 /// <summary>Listens and answers. Plain sockets: no host and no container to start.</summary>
 /// <remarks>Kestrel's transport reads 4 KiB at a time, which would slow down large frames and batches.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemotingServer : IAsyncDisposable
+internal sealed class RemotingServer : IAsyncDisposable
 {
     private const int Backlog = 1024;
 
@@ -114,7 +112,7 @@ public sealed class RemotingServer : IAsyncDisposable
         for (var i = 0; i < _listeners.Count; i++)
         {
             var endpoint = BoundEndpoints[i].ToString();
-            Log.Listening(_logger, endpoint);
+            RemotingLog.Listening(_logger, endpoint);
             _accepting.Add(AcceptAsync(_listeners[i], endpoint));
         }
     }
@@ -145,7 +143,7 @@ public sealed class RemotingServer : IAsyncDisposable
                 socket?.Dispose();
                 if (Volatile.Read(ref _stopped) != 0 || Volatile.Read(ref _aborted)) return;
                 // The peer was gone before it was taken, or descriptors have run out: then others may end meanwhile.
-                Log.AcceptFailed(_logger, endpoint, e.Message.ReplaceLineEndings(" "));
+                RemotingLog.AcceptFailed(_logger, endpoint, e.Message.ReplaceLineEndings(" "));
                 if (socket is null) await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
             }
         }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
@@ -13,8 +12,7 @@ namespace RocketAspire.Remoting;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/metrics/RemotingMetricsConstant.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RemotingTelemetry
+internal static class RemotingTelemetry
 {
     public const string MeterName = "RocketAspire.Remoting";
 

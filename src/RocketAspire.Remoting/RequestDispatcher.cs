@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Remoting;
@@ -8,14 +7,12 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// The table of processors. A code without a processor is answered with REQUEST_CODE_NOT_SUPPORTED, an exception with SYSTEM_ERROR.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RequestDispatcher
+internal sealed class RequestDispatcher
 {
     private readonly Dictionary<int, IRequestProcessor> _table = [];
     private readonly IRequestGuard? _guard;
     private readonly ILogger _logger;
 
-    /// <param name="table">Who serves what.</param>
     /// <param name="guard">Refuses requests; null: all are allowed.</param>
     /// <exception cref="ArgumentException">Two processors claim one code.</exception>
     public RequestDispatcher(IEnumerable<IRequestProcessor> table, ILogger logger, IRequestGuard? guard = null)
@@ -35,21 +32,10 @@ public sealed class RequestDispatcher
         }
     }
 
-    public IReadOnlyCollection<int> Codes => _table.Keys;
-
     /// <summary>Creates the response to a code without a processor; null: the usual REQUEST_CODE_NOT_SUPPORTED.</summary>
     public Func<RemotingCommand, RemotingCommand>? Unsupported { get; init; }
 
     internal bool KeepsBody(int code) => !_table.TryGetValue(code, out var processor) || processor.KeepsBody;
-
-    public ValueTask<RemotingCommand?> DispatchAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) =>
-        RemotingTelemetry.IsEnabled
-            ? MeasureAsync(connection, request, cancellationToken)
-            : AnswerAsync(connection, request, cancellationToken);
 
     private async ValueTask<RemotingCommand?> MeasureAsync(
         RemotingConnection connection,
@@ -64,7 +50,7 @@ public sealed class RequestDispatcher
         return answer;
     }
 
-    /// <summary>As <see cref="DispatchAsync"/>, but the caller hands what fails later to <see cref="Explain"/>.</summary>
+    /// <summary>The caller hands what fails later to <see cref="Explain"/>.</summary>
     internal ValueTask<RemotingCommand?> StartAsync(
         RemotingConnection connection,
         RemotingCommand request,
@@ -117,7 +103,7 @@ public sealed class RequestDispatcher
         try
         {
             if (_guard!.Refuse(connection, request) is not { } refusal) return null;
-            Log.Refused(_logger, request.Code, connection.RemoteAddress, refusal.Remark);
+            RemotingLog.Refused(_logger, request.Code, connection.RemoteAddress, refusal.Remark);
             return request.CreateResponse(refusal.Code, refusal.Remark);
         }
         catch (Exception e)
@@ -145,7 +131,7 @@ public sealed class RequestDispatcher
     private RemotingCommand Failed(RemotingConnection connection, RemotingCommand request, Exception exception)
     {
         var reason = $"{exception.GetType().Name}: {exception.Message.ReplaceLineEndings(" ")}";
-        Log.ProcessorFailed(_logger, request.Code, connection.RemoteAddress, reason, exception);
+        RemotingLog.ProcessorFailed(_logger, request.Code, connection.RemoteAddress, reason, exception);
         return request.CreateResponse(ResponseCode.SystemError, reason);
     }
 }

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace RocketAspire.Remoting;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace RocketAspire.Remoting;
 /// thread. Scopes may be nested; the outermost one sends.
 /// </summary>
 /// <example><c>using (WriteScope.Begin()) connection.SendOneway(message);</c></example>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly ref struct WriteScope
+internal readonly ref struct WriteScope
 {
     [ThreadStatic]
     private static List<OutputQueue>? _held;

@@ -9,7 +9,6 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Server;
 
-/// <summary>Runs a broker until it is told to stop.</summary>
 internal static class BrokerCommand
 {
     public static async Task<int> RunAsync(CommandLine line)

@@ -1,3 +1,5 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
 using RocketAspire.Protocol.Input;
@@ -5,9 +7,6 @@ using RocketAspire.Protocol.Input;
 namespace RocketAspire.Server;
 
 /// <summary>The arguments after the command's name: the flags of mqnamesrv and mqbroker, and a few of ours.</summary>
-/// <remarks>
-/// The server parses them itself, because System.CommandLine adds about 7 ms of processor time (5 %) to the start of each node.
-/// </remarks>
 internal sealed record CommandLine
 {
     public string? ConfigFile { get; init; }
@@ -30,10 +29,8 @@ internal sealed record CommandLine
     /// <summary>Ours: the address of a DLedger group that only its leader listens on.</summary>
     public IPEndPoint? LeaderAddress { get; init; }
 
-    /// <summary>The proxy's listener.</summary>
     public IPEndPoint? Listen { get; init; }
 
-    /// <summary>The proxy's port for remoting clients.</summary>
     public int? RemotingPort { get; init; }
 
     /// <summary>What the proxy tells clients as its addresses, as <c>host:port</c>, with commas between.</summary>
@@ -58,81 +55,63 @@ internal sealed record CommandLine
     public bool ForceNewGroup { get; init; }
 
     /// <exception cref="CommandException">An argument that can't be understood.</exception>
-    public static CommandLine Parse(string command, ReadOnlySpan<string> args)
+    public static CommandLine Parse(string command, string[] args)
     {
-        var line = new CommandLine();
-        for (var i = 0; i < args.Length; i++)
+        var given = SwitchesOf(command).Parse(args, new() { EnablePosixBundling = false, ResponseFileTokenReplacer = null });
+        var problem = given.UnmatchedTokens is [var unknown, ..] ? $"unknown argument '{unknown}'"
+            : given.Errors is [var error, ..] ? error.Message.TrimEnd('.')
+            : null;
+        if (problem is not null) throw new CommandException(ExitCode.Configuration, $"{command}: {problem} (see {command} -h)");
+        var switches = given.CommandResult.Children.OfType<OptionResult>().Where(static one => !one.Implicit)
+            .ToDictionary(static one => one.Option.Name, static one => one.Tokens);
+        return new()
         {
-            var (name, inline) = Split(args[i]);
-            switch (name)
-            {
-                case "-c" or "--configFile" when command != "proxy":
-                    line = line with { ConfigFile = inline ?? Next(command, args, ref i) };
-                    break;
-                case "-n" or "--namesrvAddr":
-                    line = line with { NameServers = inline ?? Next(command, args, ref i) };
-                    break;
-                case "-p" or "--printConfigItem" or "-m" or "--printImportantConfig" when command != "proxy":
-                    line = line with { PrintConfig = true };
-                    break;
-                case "-h" or "--help":
-                    line = line with { Help = true };
-                    break;
-                case "--health-port":
-                    line = line with { HealthPort = Port(command, name, inline ?? Next(command, args, ref i)) };
-                    break;
-                case "--listen" when command == "proxy":
-                    line = line with { Listen = Endpoint(command, name, inline ?? Next(command, args, ref i)) };
-                    break;
-                case "--remoting-port" when command == "proxy":
-                    line = line with { RemotingPort = Port(command, name, inline ?? Next(command, args, ref i)) };
-                    break;
-                case "--advertise" when command == "proxy":
-                    line = line with { Advertise = HostsAndPorts(command, name, inline ?? Next(command, args, ref i)) };
-                    break;
-                case "-pc" or "--proxyConfigPath" when command == "proxy":
-                    line = line with { ProxyConfigFile = inline ?? Next(command, args, ref i) };
-                    break;
-                case "-pm" or "--proxyMode" when command == "proxy":
-                    line = line with { ProxyMode = inline ?? Next(command, args, ref i) };
-                    break;
-                case "--acl" when command == "proxy":
-                    line = line with { AclFile = inline ?? Next(command, args, ref i) };
-                    break;
-                case "--behave-like" when command == "proxy":
-                    line = line with { BehaveLike = inline ?? Next(command, args, ref i) };
-                    break;
-                case "--users" when command == "proxy":
-                    line = line with { Users = true };
-                    break;
-                case "--fault-control" when command == "broker":
-                    line = line with { FaultControl = true, FaultSocket = inline };
-                    break;
-                case "--leader-address" when command == "broker":
-                    line = line with { LeaderAddress = Endpoint(command, name, inline ?? Next(command, args, ref i)) };
-                    break;
-                case "--force-new-group" when command == "broker":
-                    line = line with { ForceNewGroup = true };
-                    break;
-                default:
-                    throw new CommandException(ExitCode.Configuration, $"{command}: unknown argument '{args[i]}' (see {command} -h)");
-            }
-        }
+            ConfigFile = Text("--configFile"),
+            NameServers = Text("--namesrvAddr"),
+            PrintConfig = Has("--printConfigItem"),
+            Help = Has("--help"),
+            HealthPort = Read("--health-port", Port),
+            FaultControl = Has("--fault-control"),
+            FaultSocket = Text("--fault-control"),
+            LeaderAddress = Read("--leader-address", Endpoint),
+            Listen = Read("--listen", Endpoint),
+            RemotingPort = Read("--remoting-port", Port),
+            Advertise = Read("--advertise", HostsAndPorts),
+            ProxyConfigFile = Text("--proxyConfigPath"),
+            ProxyMode = Text("--proxyMode"),
+            AclFile = Text("--acl"),
+            Users = Has("--users"),
+            BehaveLike = Text("--behave-like"),
+            ForceNewGroup = Has("--force-new-group"),
+        };
 
-        return line;
+        bool Has(string name) => switches.ContainsKey(name);
+        string? Text(string name) => switches.GetValueOrDefault(name) is [.., var last] ? last.Value : null;
+        T? Read<T>(string name, Func<string, string, string, T> parse) => Text(name) is { } text ? parse(command, name, text) : default;
     }
 
-    private static (string Name, string? Value) Split(string argument)
+    private static Command SwitchesOf(string command)
     {
-        var at = argument.StartsWith("--", StringComparison.Ordinal) ? argument.IndexOf('=') : -1;
-        return at < 0 ? (argument, null) : (argument[..at], argument[(at + 1)..]);
-    }
+        var switches = new Command(command) { Value("--namesrvAddr", "-n"), Value("--health-port"), Flag("--help", "-h") };
+        Option[] ofNodes = [Value("--configFile", "-c"), Flag("--printConfigItem", "-p", "--printImportantConfig", "-m")];
+        var faultControl = new Option<string>("--fault-control") { Arity = ArgumentArity.ZeroOrOne };
+        Option[] own = command switch
+        {
+            "broker" => [.. ofNodes, faultControl, Value("--leader-address"), Flag("--force-new-group")],
+            "proxy" =>
+            [
+                Value("--listen"), Value("--remoting-port"), Value("--advertise"), Value("--proxyConfigPath", "-pc"),
+                Value("--proxyMode", "-pm"), Value("--acl"), Value("--behave-like"), Flag("--users"),
+            ],
+            _ => ofNodes,
+        };
+        foreach (var option in own) switches.Add(option);
+        return switches;
 
-    private static string Next(string command, ReadOnlySpan<string> args, ref int i)
-    {
-        var name = args[i];
-        if (++i < args.Length) return args[i];
-        throw new CommandException(ExitCode.Configuration, $"{command}: {name} needs a value (see {command} -h)");
+        // A list, because a switch may be repeated; its last value counts.
+        static Option Value(string name, params string[] aliases) =>
+            new Option<string[]>(name, aliases) { Arity = ArgumentArity.OneOrMore };
+        static Option Flag(string name, params string[] aliases) => new Option<bool>(name, aliases) { Arity = ArgumentArity.Zero };
     }
 
     private static IPEndPoint Endpoint(string command, string name, string text)
@@ -154,7 +133,7 @@ internal sealed record CommandLine
         }) ? text : throw new CommandException(ExitCode.Configuration, $"{command}: {name}: '{text}' is not host:port");
     }
 
-    private static int Port(string command, string name, string text)
+    private static int? Port(string command, string name, string text)
     {
         if (ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0) return port;
         throw new CommandException(ExitCode.Configuration, $"{command}: {name}: '{text}' is not a port from 1 to 65535");

@@ -23,7 +23,6 @@ internal sealed record ConfigFile(PropertiesFile Pairs, IReadOnlyList<string> Re
             ? file with { Pairs = file.Pairs.With(BrokerConf.BindAddress.Name, "0.0.0.0") } : file;
     }
 
-    /// <summary>The bytes of a file that the user named.</summary>
     /// <exception cref="CommandException">It isn't there, is too large or can't be read.</exception>
     public static byte[] ReadBytes(string command, string path)
     {

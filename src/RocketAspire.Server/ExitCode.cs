@@ -1,6 +1,5 @@
 namespace RocketAspire.Server;
 
-/// <summary>How the process ends.</summary>
 internal static class ExitCode
 {
     public const int Success = 0;

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Server;
 
-/// <summary>Runs a name server until it is told to stop.</summary>
 internal static class NameServerCommand
 {
     public static async Task<int> RunAsync(CommandLine line)

@@ -18,7 +18,6 @@ using RocketAspire.ServiceDefaults;
 
 namespace RocketAspire.Server;
 
-/// <summary>Which health checks and metrics a node exports, and where.</summary>
 /// <param name="Node">The node's name in telemetry, unless <c>OTEL_SERVICE_NAME</c> gives another.</param>
 /// <param name="HealthPort">Serve /health and /alive here, on 127.0.0.1.</param>
 /// <param name="Prometheus">Serve /metrics here.</param>
@@ -41,7 +40,6 @@ internal sealed record ObservabilityOptions(string Node, int? HealthPort, IPEndP
 /// <remarks>Name servers and proxies report their requests, threads and memory.</remarks>
 internal static class Observability
 {
-    /// <param name="options">What is wanted.</param>
     /// <param name="whyNot">Why the node can't take work now; null when it can.</param>
     /// <param name="log">The node's log, which goes out by OTLP too.</param>
     /// <exception cref="CommandException">A port is taken.</exception>

@@ -3,7 +3,6 @@ using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.AclV2;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy;
 using RocketAspire.Proxy.Access;
 
@@ -115,7 +114,6 @@ internal static class ProxyAccounts
             : null;
 }
 
-/// <summary>Rules of <c>plain_acl.yml</c>, asked by a proxy.</summary>
 internal sealed class PlainAccessRules(AclV1Accounts accounts) : IAccessRules
 {
     public ValueTask<string?> RefuseAsync(AccessRequest request, CancellationToken cancellationToken) =>
@@ -130,7 +128,6 @@ internal sealed class PlainAccessRules(AclV1Accounts accounts) : IAccessRules
         );
 }
 
-/// <summary>Users and policies that brokers keep, asked by a proxy.</summary>
 internal sealed class BrokerUserRules(AclV2RemoteUsers users) : IAccessRules
 {
     public ValueTask<string?> RefuseAsync(AccessRequest request, CancellationToken cancellationToken) =>

@@ -34,7 +34,7 @@ internal sealed class ProxyConfigFile
         var config = new ProxyConfigFile(path);
         if (path is null) return config;
         var written = WrittenText.Decode(ConfigFile.ReadBytes("proxy", path));
-        if (!written.IsCertain) throw config.Wrong("", "has characters in an encoding that can't be told; save the file as UTF-8");
+        if (written.DoubtfulLineOfJson() is { } line) throw config.Wrong($"line {line}", WrittenText.NotUtf8);
         using var document = config.Parse(written.Text);
         if (document.RootElement.ValueKind != JsonValueKind.Object) throw config.Wrong("", "must be a JSON object");
         foreach (var member in document.RootElement.EnumerateObject()) config._values[member.Name.Trim()] = member.Value.Clone();
@@ -49,7 +49,6 @@ internal sealed class ProxyConfigFile
         _ => throw Wrong(name, "must be text"),
     };
 
-    /// <summary>Null when it isn't set.</summary>
     public bool? Flag(string name) => Find(name) is not { } value ? null : value.ValueKind switch
     {
         JsonValueKind.True => true,

@@ -1,5 +1,4 @@
 using System.Net;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy;
 

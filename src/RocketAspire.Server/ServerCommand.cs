@@ -79,7 +79,7 @@ internal static class ServerCommand
 
     private static Task<int> RunAsync(string command, string[] args, Func<CommandLine, Task<int>> run)
     {
-        var line = CommandLine.Parse(command, args.AsSpan(1));
+        var line = CommandLine.Parse(command, args[1..]);
         if (!line.Help) return run(line);
         Console.Out.WriteLine(Usage);
         return Task.FromResult(ExitCode.Success);

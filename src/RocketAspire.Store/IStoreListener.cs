@@ -12,6 +12,5 @@ internal interface IStoreListener
     /// <summary>The flushed offset moved, or the log became poisoned. Called on the thread that synced.</summary>
     void OnFlushed();
 
-    /// <summary>A message has reached its queue.</summary>
     void OnArrived(MessageArrival arrival);
 }

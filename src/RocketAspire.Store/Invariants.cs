@@ -6,7 +6,7 @@ namespace RocketAspire.Store;
 /// Where a node's parts report that their state contradicts itself. The log then takes no more records, so that the node acknowledges
 /// nothing that it may not deliver.
 /// </summary>
-public sealed class Invariants
+internal sealed class Invariants
 {
     private readonly TaskCompletionSource<string> _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _logger;

@@ -16,7 +16,7 @@ namespace RocketAspire.Store;
 /// Positions in the log ("physical offsets") are in bytes and never reused; positions in a queue are in messages.
 /// No reader goes beyond <see cref="ConfirmOffset"/>, except replication by <see cref="ReadRaw"/>.
 /// </remarks>
-public sealed class MessageStore : IAsyncDisposable, IStoreListener
+internal sealed class MessageStore : IAsyncDisposable, IStoreListener
 {
     private readonly StoreOptions _options;
     private readonly StoreFolder _folder;
@@ -98,7 +98,6 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// </summary>
     public bool OpenedAfterMachineStop { get; private set; }
 
-    /// <summary>There was no log at all.</summary>
     public bool WasEmpty { get; private set; }
 
     /// <summary>Bytes that were durable at the last checkpoint and are missing now (a wiped or damaged disk); normally 0.</summary>
@@ -132,12 +131,10 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// </summary>
     public long RawEndOffset => _log.RawEnd;
 
-    /// <summary>What admin tools ask.</summary>
     public StoreQueries Queries { get; }
 
     public TermTable Terms { get; } = new();
 
-    /// <summary>Decides which files may be deleted.</summary>
     public StoreRetention Retention { get; }
 
     public TopicDeletion Deletion { get; }
@@ -272,12 +269,6 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// </summary>
     public Task<long> DeleteBeforeAsync(long physicalOffset) =>
         Task.Run(() => _cutter.DeleteBefore(Math.Min(physicalOffset, Retention.LowestNeeded().Offset)));
-
-    /// <summary>
-    /// CRC-32 over the bytes of the last records before the offset (fewer when the log begins earlier); 0 when it is no record's boundary
-    /// here.
-    /// </summary>
-    public uint ChecksumBefore(long endOffset, int records) => _boundaries.Checksum(endOffset, records);
 
     /// <summary>
     /// Enters the newest confirmed messages into queues and index now, so that the caller reads every message that was acknowledged before.

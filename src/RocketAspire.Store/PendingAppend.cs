@@ -1,11 +1,9 @@
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Store.Log;
 
 namespace RocketAspire.Store;
 
-/// <summary>Messages of one queue that are appended contiguously, and the result of the append.</summary>
 /// <remarks><see cref="MessageStore.AppendCombined"/> combines several of these into one write.</remarks>
-public class PendingAppend
+internal class PendingAppend
 {
     private readonly MessageRecord[] _messages;
 
@@ -27,6 +25,5 @@ public class PendingAppend
     /// <inheritdoc cref="MessageStore.AppendAccepted"/>
     internal bool IsAccepted { get; init; }
 
-    /// <summary>Bytes of the records.</summary>
     internal int Size { get; set; }
 }

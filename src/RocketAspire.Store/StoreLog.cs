@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Store;
 
-/// <summary>Every line that the store logs.</summary>
 internal static partial class StoreLog
 {
     [LoggerMessage(1, LogLevel.Information, "Store {Root} opened: log {Min}–{End}, {Queues} queues, {ElapsedMs} ms; last stop {LastStop}")]

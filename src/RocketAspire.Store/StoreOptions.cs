@@ -1,7 +1,6 @@
 namespace RocketAspire.Store;
 
-/// <summary>When an append counts as stored.</summary>
-public enum FlushMode
+internal enum FlushMode
 {
     /// <summary>In the page cache: survives the process; synced to the device every <see cref="StoreOptions.FlushIntervalMs"/>.</summary>
     Async,
@@ -10,8 +9,7 @@ public enum FlushMode
     Sync,
 }
 
-/// <summary>What decides how far the log is readable.</summary>
-public enum ConfirmMode
+internal enum ConfirmMode
 {
     /// <summary>Bytes are confirmed as soon as they are stored, as the flush mode defines it.</summary>
     WhenStored,
@@ -25,7 +23,7 @@ public enum ConfirmMode
 /// Defaults are those of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/config/MessageStoreConfig.java
 /// </remarks>
-public sealed record StoreOptions
+internal sealed record StoreOptions
 {
     /// <summary>storePathRootDir: holds checkpoint, abort, lock, consumequeue/, index/, config/.</summary>
     public required string RootDirectory { get; init; }

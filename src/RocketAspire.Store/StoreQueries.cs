@@ -8,7 +8,7 @@ namespace RocketAspire.Store;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/BoundaryType.java
 /// </remarks>
-public enum TimeBoundary
+internal enum TimeBoundary
 {
     /// <summary>The nearer of both neighbours, as 4.9 answers.</summary>
     Nearest,
@@ -21,12 +21,11 @@ public enum TimeBoundary
 }
 
 /// <param name="PhysicalOffset">Where its record stands in the log, in bytes.</param>
-/// <param name="Size">The record's bytes.</param>
 /// <param name="TagsCode">Java's hash of its tags, or a delayed message's delivery time.</param>
-public readonly record struct QueueEntryInfo(long PhysicalOffset, int Size, long TagsCode);
+internal readonly record struct QueueEntryInfo(long PhysicalOffset, int Size, long TagsCode);
 
 /// <summary>What admin tools ask of the store: single records as bytes, queue entries, times.</summary>
-public sealed class StoreQueries
+internal sealed class StoreQueries
 {
     private readonly CommitLog _log;
     private readonly QueueTable _queues;

@@ -2,7 +2,7 @@ using RocketAspire.Store.Recovery;
 
 namespace RocketAspire.Store;
 
-public enum AppendStatus
+internal enum AppendStatus
 {
     Ok,
 
@@ -24,7 +24,6 @@ public enum AppendStatus
     /// <summary>An fsync failed earlier: nothing more is taken until a restart.</summary>
     Poisoned,
 
-    /// <summary>The store is closing or closed.</summary>
     Closed,
 
     /// <summary>
@@ -42,7 +41,7 @@ public enum AppendStatus
 /// <param name="QueueOffset">Of the (first) message; a batch's follow it one by one. 0 for prepared and rolled back transactions.</param>
 /// <param name="StoreTimestamp">Unix milliseconds.</param>
 /// <param name="Term">The log's term at that offset. Only one leader writes in a term, so offset and term identify these bytes.</param>
-public readonly record struct AppendResult(
+internal readonly record struct AppendResult(
     AppendStatus Status,
     long PhysicalOffset,
     long EndOffset,
@@ -59,7 +58,7 @@ public readonly record struct AppendResult(
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/GetMessageStatus.java
 /// </remarks>
-public enum QueueReadStatus
+internal enum QueueReadStatus
 {
     Found,
     NoMatchedMessage,
@@ -78,14 +77,12 @@ public enum QueueReadStatus
     Damaged,
 }
 
-/// <param name="Status">What was found.</param>
 /// <param name="NextBeginOffset">Where to read on, corrected as a master does (a slave of Apache's keeps the asked offset instead).</param>
 /// <param name="MinOffset">First readable message of the queue.</param>
 /// <param name="MaxOffset">One past the last readable message.</param>
 /// <param name="Body">The records' bytes one after the other: a pull's answer as it is.</param>
-/// <param name="Count">Records in <paramref name="Body"/>.</param>
 /// <param name="LagBytes">Bytes of log between the last entry looked at and the confirm offset.</param>
-public sealed record QueueReadResult(
+internal sealed record QueueReadResult(
     QueueReadStatus Status,
     long NextBeginOffset,
     long MinOffset,
@@ -95,8 +92,7 @@ public sealed record QueueReadResult(
     long LagBytes
 );
 
-/// <summary>What a consumer wants of a queue.</summary>
-public interface IQueueFilter
+internal interface IQueueFilter
 {
     /// <summary>
     /// Asked with the queue entry's tag code (Java's hash of TAGS, 0 without tags): false skips without reading the record.
@@ -120,7 +116,7 @@ public interface IQueueFilter
 /// <param name="StoreTimestamp">Unix milliseconds.</param>
 /// <param name="MaxOffset">One past its place.</param>
 /// <param name="Size">Bytes of its record.</param>
-public readonly record struct MessageArrival(
+internal readonly record struct MessageArrival(
     string Topic,
     int QueueId,
     long QueueOffset,

@@ -9,13 +9,13 @@ namespace RocketAspire.Store;
 /// <param name="LastStored">
 /// When its last message was stored, in Unix milliseconds. It may be as late as the next file's first message.
 /// </param>
-public sealed record LogFile(long EndOffset, long LastStored);
+internal sealed record LogFile(long EndOffset, long LastStored);
 
 /// <summary>
 /// Finds the files that may be deleted, and the parts of the broker that still need them. The broker decides when to delete.
 /// </summary>
 /// <remarks>A file is as old as the store time of its last message, because its own time stamp changes when the folder is copied.</remarks>
-public sealed class StoreRetention
+internal sealed class StoreRetention
 {
     private readonly CommitLog _log;
     private readonly QueueTable _queues;
@@ -86,7 +86,6 @@ public sealed class StoreRetention
     public bool ContinueQueuesAt(byte[] ends) => _idle.WriteCopied(ends);
 
     /// <summary>The oldest files, without the one that is written to.</summary>
-    /// <param name="most">How many are wanted at most.</param>
     public IReadOnlyList<LogFile> OldestFiles(int most)
     {
         var found = new List<LogFile>();

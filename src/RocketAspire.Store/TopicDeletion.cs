@@ -17,7 +17,7 @@ namespace RocketAspire.Store;
 /// </para>
 /// <para>An Apache slave doesn't know this record. It keeps the old queues, as it does behind Apache's master.</para>
 /// </remarks>
-public sealed class TopicDeletion
+internal sealed class TopicDeletion
 {
     private readonly CommitLog _log;
     private readonly GroupCommit _commit;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Testing;
 
@@ -16,9 +15,6 @@ internal abstract class AccessControl
     public static AclCredentials Own { get; } = new("rocketmq-test-server", "rocketmq-test-server-secret");
 
     /// <summary>Null when all clients may do everything.</summary>
-    /// <param name="options">With the accounts.</param>
-    /// <param name="folder">Where files of accounts go.</param>
-    /// <exception cref="RocketMQTestServerException">The options don't fit together.</exception>
     public static AccessControl? Create(RocketMQTestServerOptions options, string folder)
     {
         if (options.Accounts.Count == 0) return null;
@@ -53,6 +49,5 @@ internal abstract class AccessControl
     /// <summary>The same rules for a proxy.</summary>
     public abstract CallCheck OpenCallCheck(RocketMQAdmin admin, TimeProvider time, ILoggerFactory loggerFactory);
 
-    /// <summary>What is to be done once the brokers run.</summary>
     public virtual Task CompleteAsync(RocketMQAdmin admin, CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -4,11 +4,9 @@ namespace RocketAspire.Testing;
 
 /// <summary>Says for the proxy who may call it, by the accounts of its server.</summary>
 /// <param name="refuse">Null when the call may pass, else why not.</param>
-/// <param name="held">What it needs, and disposes of.</param>
 internal sealed class CallCheck(CallCheck.Refuse refuse, IAsyncDisposable? held = null) : IAsyncDisposable
 {
     /// <param name="accessKey">Null: no account is named.</param>
-    /// <param name="remote">Where the call comes from.</param>
     /// <param name="signature">Null: none.</param>
     /// <param name="signed">What the signature is over.</param>
     /// <param name="needs">Topics and groups, and what is done with them.</param>

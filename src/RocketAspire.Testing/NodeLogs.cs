@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Testing;
 
-/// <summary>Hands what the nodes log to the caller's loggers, and keeps the last lines for the exception of a wait that fails.</summary>
 internal sealed class NodeLogs(ILoggerFactory? target)
 {
     private const int MaxLines = 40;

@@ -52,7 +52,6 @@ public static class RocketMQChaos
             await Console.Error.WriteLineAsync($"{SeedVariable} limits this chaos test to seed {seed}.").ConfigureAwait(false);
         }
 
-        if (options.Replay.Count == 0 && FaultSelection.Of(options.Faults).Warning() is { } warning) options.Warn(warning);
         return await new ChaosTrial(options, test).RunAsync().ConfigureAwait(false);
     }
 }

@@ -4,13 +4,13 @@ namespace RocketAspire.Testing;
 public sealed record RocketMQChaosOptions
 {
     /// <summary>
-    /// How many seeds to try after the run without faults, at least 1. Each takes one run, and a few take more. The default is 20.
+    /// How many seeds to try after the run without faults, at least 1. Each takes one run. The default of 20 tries each kind of fault.
     /// </summary>
     public int Seeds { get; init; } = 20;
 
     /// <summary>
     /// The first of the consecutive seeds, 0 or more. The default is 1. If the environment variable <c>ROCKETASPIRE_CHAOS_SEED</c> is set,
-    /// only the seed that it names runs.
+    /// only the seed that it names runs. A new version may give a seed other faults, so use <see cref="Replay"/> for a regression test.
     /// </summary>
     public int FirstSeed { get; init; } = 1;
 

@@ -1,4 +1,4 @@
-using RocketAspire.Testing.Chaos;
+using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing;
 
@@ -24,9 +24,7 @@ public sealed record RocketMQChaosReport(int Seeds, IReadOnlyDictionary<RocketMQ
         Environment.NewLine,
         [
             $"{Seeds} seeds passed with these faults: {string.Join(", ", Fired.Select(static pair => $"{pair.Key} {pair.Value}"))}",
-            .. LeftOut == RocketMQFaults.None
-                ? []
-                : (string[])[$"NOT TESTED, because Faults leaves them out: {string.Join(", ", FaultSelection.Split(LeftOut))}"],
+            .. LeftOut == RocketMQFaults.None ? [] : (string[])[$"NOT TESTED, because Faults leaves them out: {LeftOut.Names()}"],
             .. Reached.Count == 0 ? [] : (string[])[$"{Fired.Values.Sum()} of {Planned} planned faults fired:"],
             .. Reached.GroupBy(static one => (one.Service, one.MessageType)).Select(static flow =>
                 $"  {flow.Key.Service}, {flow.Key.MessageType}: "

@@ -122,7 +122,6 @@ public sealed class RocketMQChaosRun
     /// The run didn't settle within <see cref="RocketMQChaosOptions.Timeout"/>. The exception lists the remaining work.
     /// </exception>
     /// <exception cref="InvalidOperationException">The host of a service stopped by itself.</exception>
-    [OverloadResolutionPriority(1)] // Callers may pass null.
     public Task SettleAsync(Func<bool>? isIdle = null) => _run.SettleAsync(isIdle is null ? null : () => Task.FromResult(isIdle()));
 
     /// <inheritdoc cref="SettleAsync(Func{bool})"/>

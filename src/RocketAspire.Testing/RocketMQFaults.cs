@@ -35,13 +35,6 @@ public enum RocketMQFaults
     /// </summary>
     InstanceStop = 128,
 
-    /// <summary>
-    /// Despite its name, this omits <see cref="CrashAtSend"/>, <see cref="CrashAtCommit"/>, <see cref="LateDuplicate"/>,
-    /// <see cref="FailedCommit"/> and <see cref="UnacknowledgedSend"/>, and a chaos test warns about that. Use <see cref="Default"/> for
-    /// every fault.
-    /// </summary>
-    All = LostAnswer | RefusedSend | Redelivery | TwoInstances | Reordering | LostTransactionEnd | Failover | InstanceStop,
-
     /// <summary>An instance crashes right before or right after a send, and is replaced. Only in <see cref="RocketMQChaos"/>.</summary>
     CrashAtSend = 256,
 
@@ -53,25 +46,15 @@ public enum RocketMQFaults
 
     /// <summary>
     /// A copy of a message, with the same id, reaches the broker after all later messages were handled. Only in
-    /// <see cref="RocketMQChaos"/>.
+    /// <see cref="RocketMQChaos"/>. It spares the messages of ordered groups, unless it is the test's only fault.
     /// </summary>
     LateDuplicate = 1024,
-
-    /// <summary>
-    /// Every fault, including <see cref="FailedCommit"/> and <see cref="UnacknowledgedSend"/>, which its crashes imply. Chaos tests use
-    /// this by default.
-    /// </summary>
-    Default = All | CrashAtSend | CrashAtCommit | LateDuplicate,
 
     /// <summary>
     /// An Entity Framework Core commit throws a transient database error, and the instance keeps running. The transaction rolls back,
     /// except on SQLite, where it stays open. A <see cref="Client.RocketMQCrashPoint"/> whose name begins with "before commit" throws such
     /// an error too. Only in <see cref="RocketMQChaos"/>.
     /// </summary>
-    /// <remarks>
-    /// <see cref="CrashAtCommit"/> and <see cref="Default"/> imply this fault. To exclude it, use <c>~FailedCommit</c> on its own, without
-    /// <see cref="Default"/>.
-    /// </remarks>
     FailedCommit = 2048,
 
     /// <summary>
@@ -79,9 +62,12 @@ public enum RocketMQFaults
     /// A service passes unless it turns <see cref="Client.RocketMQProducerOptions.ThrowIfUnacknowledged"/> off and ignores
     /// <see cref="Client.SendResult.IsAcknowledged"/>, or swallows the send's exception.
     /// </summary>
-    /// <remarks>
-    /// <see cref="CrashAtSend"/> and <see cref="Default"/> imply this fault. To exclude it, use <c>~UnacknowledgedSend</c> on its own,
-    /// without <see cref="Default"/>.
-    /// </remarks>
     UnacknowledgedSend = 4096,
+
+    /// <summary>Every fault.</summary>
+    All = LostAnswer | RefusedSend | Redelivery | TwoInstances | Reordering | LostTransactionEnd | Failover | InstanceStop
+        | CrashAtSend | CrashAtCommit | LateDuplicate | FailedCommit | UnacknowledgedSend,
+
+    /// <summary>The faults that a chaos test uses by default: <see cref="All"/>.</summary>
+    Default = All,
 }

@@ -1,5 +1,5 @@
 using RocketAspire.Broker;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Testing.Nodes;
 

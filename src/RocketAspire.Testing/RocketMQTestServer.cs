@@ -7,7 +7,6 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Local;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Testing.Injection;

@@ -110,7 +110,6 @@ public sealed record RocketMQTestServerOptions
     public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The release that <see cref="BehaveLike"/> or <see cref="BrokerSettings"/> names; null: none.</summary>
-    /// <exception cref="RocketMQTestServerException">The options name an unknown release, or two different ones.</exception>
     internal ImitatedRelease? FindRelease()
     {
         var key = BrokerConf.BehaveLike;

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Testing;
 
-/// <summary>Reads the messages of a request that sends one message or a batch.</summary>
 internal static class SentMessages
 {
     private static readonly IPEndPoint NoHost = new(IPAddress.Loopback, 0);

@@ -2,7 +2,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Testing;
 
-/// <summary>Where a test server's brokers keep their data.</summary>
 internal sealed class ServerFolder
 {
     // The private folder, or the lock on one that the caller named.
@@ -17,7 +16,6 @@ internal sealed class ServerFolder
     public string Path { get; }
 
     /// <param name="named">Null makes a private one, below the system's temporary folder.</param>
-    /// <exception cref="RocketMQTestServerException">The folder can't be made, or another server uses it.</exception>
     public static ServerFolder Open(string? named)
     {
         if (named is { } && string.IsNullOrWhiteSpace(named))

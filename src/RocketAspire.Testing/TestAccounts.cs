@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.AclV2;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Testing;
 

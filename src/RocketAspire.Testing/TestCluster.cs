@@ -14,14 +14,12 @@ using RocketAspire.Testing.Nodes;
 
 namespace RocketAspire.Testing;
 
-/// <summary>The nodes of one test server, with its folder, clock, logs, accounts and faults.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly RocketMQTestServerOptions _options;
     private readonly ServerFolder _folder;
     private readonly InProcessCluster _nodes;
 
-    /// <exception cref="RocketMQTestServerException">The options can't work; the message says what to do.</exception>
     private TestCluster(RocketMQTestServerOptions options, PortRange ports)
     {
         BrokerClocks.Add(Time);
@@ -65,7 +63,6 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public NodeLogs Logs { get; }
 
-    /// <summary>The brokers' clock.</summary>
     public TimeProvider Time => Shifted;
 
     /// <summary>The same clock with its offset.</summary>
@@ -78,7 +75,6 @@ internal sealed class TestCluster : IAsyncDisposable
     public IReadOnlyList<RocketMQTestBroker> Brokers { get; }
 
     /// <summary>Returns when clients can send.</summary>
-    /// <exception cref="RocketMQTestServerException">A node can't start; the message says what to do.</exception>
     public static async Task<TestCluster> StartAsync(
         RocketMQTestServerOptions options, PortRange ports, CancellationToken cancellationToken)
     {
@@ -96,7 +92,6 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Returns when the name server knows the broker.</summary>
-    /// <exception cref="RocketMQTestServerException">It can't start; the message says what to do.</exception>
     public async Task StartBrokerAsync(InProcessNode node, CancellationToken cancellationToken)
     {
         try
@@ -113,7 +108,6 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Gives each master the topics and groups. A topic with a kind then takes only messages of that kind.</summary>
-    /// <exception cref="RocketMQTestServerException">One of them doesn't work on the release that the nodes behave like.</exception>
     public async Task DeclareAsync(DeclarationSet declared, CancellationToken cancellationToken)
     {
         if (Abilities.Problems(declared.Topics ?? [], declared.Groups ?? []).FirstOrDefault() is { } problem)
@@ -127,7 +121,6 @@ internal sealed class TestCluster : IAsyncDisposable
     public Task StopNameServerAsync() => _nodes.NameServers[0].StopAsync();
 
     /// <summary>Returns when the name server knows each running broker again.</summary>
-    /// <exception cref="RocketMQTestServerException">It can't start, or a broker doesn't register.</exception>
     public async Task RestartNameServerAsync(CancellationToken cancellationToken)
     {
         await StartNameServerAsync(cancellationToken).ConfigureAwait(false);

@@ -1,12 +1,11 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Testing;
 
-/// <summary>Turns a test server's options into a plan, and finds ports for it.</summary>
 internal static class TestPlan
 {
     /// <summary>How a test server's brokers differ from those of an AppHost, unless the test sets these keys itself.</summary>
@@ -26,7 +25,6 @@ internal static class TestPlan
     // The server decides these, whatever the test's settings say.
     private static readonly string[] Reserved = ["brokerName", "listenPort", "namesrvAddr", "storePathRootDir"];
 
-    /// <exception cref="RocketMQTestServerException">There is no such topology.</exception>
     public static ClusterPlan Of(RocketMQTestServerOptions options)
     {
         var (masters, slaves, nodes) = (options.Masters, options.SlavesPerMaster, options.DLedgerNodes);
@@ -62,7 +60,6 @@ internal static class TestPlan
         };
     }
 
-    /// <exception cref="RocketMQTestServerException">A setting is wrong, or the ports are taken.</exception>
     public static PlacedCluster Place(ClusterPlan plan, RocketMQTestServerOptions options, string folder, PortRange range)
     {
         if (options.Port == 0)

@@ -82,7 +82,6 @@ internal sealed record ToolHost
     };
 
     /// <summary>Opens a file, or standard input when the path is null.</summary>
-    /// <exception cref="ToolException">There is no such file.</exception>
     public Stream OpenInput(string? path) => path is null ? OpenStreams().Input
         : File.Exists(path) ? EditedFile.Open(path)
         : throw ToolException.WrongArgument($"there is no file {path}");

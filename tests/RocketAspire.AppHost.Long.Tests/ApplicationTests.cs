@@ -21,7 +21,7 @@ public sealed class ApplicationTests
     [Fact]
     public async Task A_wrong_setting_fails_the_cluster_with_one_line_in_its_log_and_nothing_else()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         await using var builder = Application("--topology", "2m");
         var cluster = builder.AddRocketMQ("rocketmq");
         await using var app = await StartAsync(builder, ct);
@@ -37,7 +37,7 @@ public sealed class ApplicationTests
     [Fact]
     public async Task A_taken_port_fails_its_node_which_starts_once_the_port_is_free()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
         var cluster = builder.AddRocketMQ("rocketmq").Resource;
         var port = cluster.Topology!.Brokers.Single().ListenPort;
@@ -63,7 +63,7 @@ public sealed class ApplicationTests
     [Fact]
     public async Task Each_service_gets_the_addresses_and_one_that_waits_for_the_cluster_finds_the_proxy()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         using var folder = new TemporaryFolder();
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false");
         var cluster = builder.AddRocketMQ("rocketmq");
@@ -98,7 +98,7 @@ public sealed class ApplicationTests
     [Fact]
     public async Task Two_clusters_in_one_application_get_ready()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         await using var builder = Application("--topology", "single", "--console", "false");
         builder.AddRocketMQ("orders");
         builder.AddRocketMQ("audit");
@@ -117,7 +117,7 @@ public sealed class ApplicationTests
     [InlineData(true)]
     public async Task With_kept_data_a_stopping_service_still_reaches_the_broker(bool anotherStillWaits)
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         using var folder = new TemporaryFolder();
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
         var cluster = builder.AddRocketMQ("rocketmq").WithDataPath(folder["data"]);
@@ -142,7 +142,7 @@ public sealed class ApplicationTests
     [Fact]
     public async Task A_test_reaches_the_healthy_console_by_its_endpoint()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology=single", "--port-offset=auto", "--proxy=false", "--console=true"], ct);
         await using var app = await StartAsync(builder, ct);
@@ -184,12 +184,5 @@ public sealed class ApplicationTests
         }
 
         return lines;
-    }
-
-    private static CancellationToken Limited()
-    {
-        var source = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        source.CancelAfter(Limit);
-        return source.Token;
     }
 }

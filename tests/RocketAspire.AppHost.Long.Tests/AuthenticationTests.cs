@@ -17,8 +17,6 @@ public sealed class AuthenticationTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Theory]

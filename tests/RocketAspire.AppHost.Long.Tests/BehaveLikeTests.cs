@@ -2,7 +2,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>The AppHost with <c>--behave-like</c>.</summary>
 public sealed class BehaveLikeTests
 {
     [Fact]

@@ -3,7 +3,6 @@ using RocketAspire.Hosting;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>What resources show while a cluster runs, on Aspire's own control plane.</summary>
 public sealed class DashboardTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
@@ -26,7 +25,7 @@ public sealed class DashboardTests : IDisposable
         await ShownAsync(KnownResourceStates.Running, null);
 
         // A master that lacks only its slave still takes messages.
-        await RunAsync("isolate-from-broker-a-s");
+        await RunAsync("isolate", new InteractionInput { Name = "from", InputType = InputType.Text, Value = "broker-a-s" });
         Assert.True(app.ResourceNotifications.TryGetCurrentState("rocketmq", out var cluster));
         Assert.Equal(HealthStatus.Degraded, cluster.Snapshot.HealthStatus);
         Assert.Equal("broker-a", (await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", _limit.Token)).Name);
@@ -58,9 +57,9 @@ public sealed class DashboardTests : IDisposable
             ((string[])["broker-a", "rocketmq"]).Select(name => app.ResourceNotifications.WaitForResourceHealthyAsync(name, _limit.Token))
         );
 
-        async Task RunAsync(string command)
+        async Task RunAsync(string command, params InteractionInput[] arguments)
         {
-            var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, _limit.Token);
+            var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, new(arguments), _limit.Token);
             Assert.True(result.Success, result.Message);
         }
 

@@ -15,8 +15,6 @@ public sealed class DeclarationTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_declared_Lite_topic_reaches_its_declared_group_on_5_5_with_accounts()
     {
@@ -59,13 +57,14 @@ public sealed class DeclarationTests
         Assert.Equal("key: Orders keeps the order of each key; give one", refused.Message);
         await app.RunAsync("orders", "send-message", ("body", "open"), ("tag", "open"), ("key", "ada"));
         await app.RunAsync("orders", "send-message", ("body", "lamp"), ("tag", "paid"), ("key", "ada"));
-        await ShownAsync(app, "parcels: backlog 2, members 0, dead letters 0");
+        await ShownAsync(app, "parcels: backlog 2, members 0, dead letters to resend 0");
         Assert.Equal(["lamp", "lamp"], await HandleWithResendAsync(app, "parcels"));
         Assert.Equal(["open", "open"], await HandleWithResendAsync(app, "reminders"));
 
         var master = app.RocketMQ.GetNode("broker-b");
         await master.KillAsync(Ct);
-        await ShownAsync(app, "parcels still works on broker-a: backlog unknown, members unknown, dead letters unknown (without broker-b)");
+        await ShownAsync(
+            app, "parcels still works on broker-a: backlog unknown, members unknown, dead letters to resend unknown (without broker-b)");
         Directory.Delete(app.RocketMQ.Resource.Topology!.Brokers[1].StoreDirectory, recursive: true);
         await master.StartAsync(Ct);
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
@@ -111,12 +110,12 @@ public sealed class DeclarationTests
         builder.AddRocketMQConsumer<FailsOnce>(group);
         using var service = builder.Build();
         await service.StartAsync(Ct);
-        await ShownAsync(app, $"{group}: backlog 0, members 1, dead letters 1");
+        await ShownAsync(app, $"{group}: backlog 0, members 1, dead letters to resend 1");
         Assert.Equal(1, (int?)(await app.RunAsync(group, "resend-dead-letters"))!["resent"]);
         Assert.Equal(0, (int?)(await app.RunAsync(group, "resend-dead-letters"))!["resent"]);
         await Eventually.TrueAsync("the copy to be handled", () => handled.Count == 2, Limit);
         await service.StopAsync(Ct);
-        await ShownAsync(app, $"{group}: backlog 0, members 0, dead letters 0");
+        await ShownAsync(app, $"{group}: backlog 0, members 0, dead letters to resend 0");
         return handled;
     }
 

@@ -3,7 +3,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>The doctor as its user calls it.</summary>
 public sealed class DoctorTests
 {
     [Fact]

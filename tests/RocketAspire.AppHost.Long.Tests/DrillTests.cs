@@ -9,8 +9,6 @@ namespace RocketAspire.AppHost.Long.Tests;
 /// <summary>The cluster's command "Failover drill". <c>RocketMQ__Engine=distribution</c> runs those without faults on Apache.</summary>
 public sealed class DrillTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_of_two_drills_names_the_successor_and_leaves_the_cluster_as_it_was()
     {

@@ -7,7 +7,6 @@ using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
@@ -24,8 +23,6 @@ public sealed class ExistingClusterTests : IDisposable
     private readonly ConcurrentDictionary<int, int> _requests = [];
 
     public ExistingClusterTests() => System.Console.SetOut(_terminal);
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {

@@ -4,7 +4,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>The first minutes of a user who follows README.</summary>
 public sealed partial class FirstRunTests
 {
     private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(10);

@@ -6,8 +6,6 @@ namespace RocketAspire.AppHost.Long.Tests;
 /// <summary>The outages that a test holds. <c>RocketMQ__Engine</c> runs them on Apache RocketMQ.</summary>
 public sealed class HeldOutageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("controller")]
     [InlineData("2m-2s-async")]

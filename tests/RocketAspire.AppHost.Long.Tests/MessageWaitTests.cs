@@ -10,8 +10,6 @@ public sealed class MessageWaitTests(MessageWaitTests.Cluster cluster) : IClassF
 {
     private readonly RocketMQClusterHandle _rocketmq = cluster.App.RocketMQ;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_broadcast_is_consumed_when_its_members_say_so_and_has_no_offsets_to_replicate()
     {

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Client;
 using RocketAspire.Hosting;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
@@ -22,7 +22,7 @@ public sealed class ProtectedClusterTests : IDisposable
     [Fact]
     public async Task Brokers_that_ask_for_accounts_become_healthy_by_that_of_the_tools()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         WriteAccounts(Tools);
         await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", _home.Path));
         await using var app = await StartAsync(builder, ct);
@@ -32,7 +32,7 @@ public sealed class ProtectedClusterTests : IDisposable
     [Fact]
     public async Task A_wrong_account_of_the_tools_is_told_with_its_file()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         WriteAccounts(Tools with { SecretKey = "another secret" });
         await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", _home.Path));
         await using var app = await StartAsync(builder, ct);
@@ -53,7 +53,7 @@ public sealed class ProtectedClusterTests : IDisposable
     [Fact]
     public async Task Brokers_that_speak_TLS_only_become_healthy()
     {
-        var ct = Limited();
+        var ct = Limited(Limit);
         await using var builder = await ClusterAsync(ct, (TlsMode, "enforcing"));
         await using var app = await StartAsync(builder, ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
@@ -102,12 +102,5 @@ public sealed class ProtectedClusterTests : IDisposable
             $"accounts:\n  - accessKey: {Tools.AccessKey}\n    secretKey: {Tools.SecretKey}\n    admin: true\n"
         );
         File.WriteAllText(ToolsFile, $"accessKey: {own.AccessKey}\nsecretKey: {own.SecretKey}\n");
-    }
-
-    private static CancellationToken Limited()
-    {
-        var source = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        source.CancelAfter(Limit);
-        return source.Token;
     }
 }

@@ -6,7 +6,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>The proxy that comes with the cluster.</summary>
 public sealed class ProxyTests
 {
     [Fact]

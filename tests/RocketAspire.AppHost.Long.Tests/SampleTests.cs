@@ -8,7 +8,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>The order service that <c>--sample</c> runs on the cluster.</summary>
 public sealed class SampleTests
 {
     private static readonly string[] Services = ["order-api", "order-worker", "order-notifier"];

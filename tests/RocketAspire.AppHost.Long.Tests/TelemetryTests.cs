@@ -3,7 +3,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-/// <summary>What the nodes send to Aspire's dashboard.</summary>
 public sealed class TelemetryTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

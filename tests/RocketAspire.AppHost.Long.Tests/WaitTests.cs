@@ -29,8 +29,6 @@ public sealed class WaitTests : IAsyncDisposable
         _cluster.AddConsumerGroup("stock-available").WithSubscription(_cluster.AddTopic("stock"));
     }
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_kind_of_wait_ends_at_its_moment_and_a_lost_node_skips_no_ready_handler()
     {

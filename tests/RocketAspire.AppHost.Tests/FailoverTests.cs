@@ -10,8 +10,6 @@ public sealed class FailoverTests
     private static readonly int[] Waiting = [.. Enumerable.Range(21, 20)];
     private static readonly int[] Later = [.. Enumerable.Range(41, 20)];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_killed_master_loses_no_acknowledged_order_and_the_other_master_takes_the_next_ones()
     {

@@ -8,8 +8,6 @@ internal sealed class RunningApplication(IDistributedApplicationTestingBuilder b
 {
     public RocketMQClusterHandle RocketMQ { get; } = app.GetRocketMQ("rocketmq");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static async Task<RunningApplication> StartAsync(Action<IResourceBuilder<RocketMQClusterResource>> compose, params string[] args)
     {
         var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", .. args]);

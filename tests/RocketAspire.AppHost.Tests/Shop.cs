@@ -12,8 +12,6 @@ internal sealed class Shop(RocketMQClusterHandle rocketmq, string nameServers) :
     private readonly Task<RocketMQProducer> _producer =
         RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct).AsTask();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static int NumberOf(RocketMQReceivedMessage order) => int.Parse(order.Body.Span, CultureInfo.InvariantCulture);
 
     /// <returns>The broker groups that have acknowledged the orders.</returns>

@@ -23,8 +23,6 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         ? new Uri(api.Snapshot.EnvironmentVariables.Single(static variable => variable.Name == "ASPNETCORE_URLS").Value!).Port
         : throw new InvalidOperationException("the API has no state");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>The smallest cluster to which each round applies.</summary>
     public static IResourceBuilder<RocketMQClusterResource> MasterAndSlave(IResourceBuilder<RocketMQClusterResource> cluster) =>
         cluster.WithNameServers(1).WithMasterSlave(groups: 1, slavesPerMaster: 1, Replication.Sync);

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 
 namespace RocketAspire.Bench.Long.Tests;
 

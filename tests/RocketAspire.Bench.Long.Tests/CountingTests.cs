@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 
 namespace RocketAspire.Bench.Long.Tests;
 
@@ -66,7 +66,7 @@ public sealed class CountingTests
         var tally = new Tally(Stopwatch.GetTimestamp());
         tally.Failed(Tally.KindOf(new Client.RocketMQResponseException("a", 310, ResponseCode.SystemBusy, "busy"))!, "busy");
         tally.Failed(Tally.KindOf(new Client.RocketMQResponseException("a", 310, ResponseCode.SystemBusy, "busier"))!, "busier");
-        tally.Failed(Tally.KindOf(new Remoting.RemotingConnectException("a", "refused"))!, "refused");
+        tally.Failed(Tally.KindOf(new RemotingConnectException("a", "refused"))!, "refused");
 
         Assert.Equal([new ErrorCount(2, "SystemBusy", 2, "busy"), new ErrorCount(null, "no connection", 1, "refused")], tally.ErrorsByCode);
         Assert.Null(Tally.KindOf(new ArgumentException("ours")));

@@ -7,8 +7,6 @@ namespace RocketAspire.Bench.Long.Tests;
 /// <summary>The tool against a broker of ours.</summary>
 public sealed class LoadTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("sync")]
     [InlineData("async")]

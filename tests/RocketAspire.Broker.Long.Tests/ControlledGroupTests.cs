@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Raft;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Reflection;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -79,7 +80,6 @@ internal sealed class HostileFrames(int seed)
         "unitMode",
         "compressed",
         "acceptStandardJsonOnly",
-        "tables",
     ];
 
     private static readonly string[] Texts =

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.NameServer;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -25,8 +26,6 @@ public sealed class HostileFramesTests
     private const long MemoryGrowthLimit = 64 * 1024 * 1024;
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Hostile_frames_are_answered_or_end_their_connection_and_nothing_else()

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Replication.TableChangesToSlaveTests;
 

@@ -31,7 +31,7 @@ public sealed class NameServerProcessTests
             async Task<string> AskAsync(int code, string body = "")
             {
                 var request = RemotingCommand.CreateRequest(code, null, Encoding.UTF8.GetBytes(body));
-                var answer = await client.InvokeAsync($"127.0.0.1:{port}", request, TestBroker.Long, TestContext.Current.CancellationToken);
+                var answer = await client.InvokeAsync($"127.0.0.1:{port}", request, TestBroker.Long, Ct);
                 Assert.Equal((0, null), (answer.Code, answer.Remark));
                 return Encoding.UTF8.GetString(answer.Body.Span);
             }

@@ -1,18 +1,18 @@
 using RocketAspire.Broker.Tests.Releases;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Long.Tests;
 
-/// <summary>What admin tools see of a broker with <c>behaveLike</c>.</summary>
 public sealed class ReleaseAdminTests
 {
     [Theory]
     [InlineData(null, LanguageCode.Dotnet, 409, "V4_9_8")]
     [InlineData("4.9", LanguageCode.Java, 409, "V4_9_8")]
     [InlineData("5.3", LanguageCode.Java, 479, "V5_3_3")]
-    public async Task Each_response_carries_the_version_of_the_release(string? release, LanguageCode language, int version, string name)
+    internal async Task Each_response_carries_the_version_of_the_release(string? release, LanguageCode language, int version, string name)
     {
         await using var broker = await ReleaseBroker.StartAsync(release);
 

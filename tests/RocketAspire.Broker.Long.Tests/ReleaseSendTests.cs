@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Tests.Releases;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -6,7 +7,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Long.Tests;
 
-/// <summary>What a broker with <c>behaveLike</c> stores of a message, and what it refuses.</summary>
 public sealed class ReleaseSendTests
 {
     [Theory]

@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Tests.Releases;
 using RocketAspire.Broker.Tests.Transactions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -8,7 +9,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Long.Tests;
 
-/// <summary>Transactions on a broker with <c>behaveLike</c>.</summary>
 public sealed class ReleaseTransactionTests
 {
     private static readonly string Transactional = Properties(("TRAN_MSG", "true"), ("PGROUP", "producers"), ("UNIQ_KEY", "id"));
@@ -154,6 +154,5 @@ public sealed class ReleaseTransactionTests
     private static async Task<int> CommitAsync(TestBroker broker, EndTransactionRequestHeader end) =>
         (await broker.InvokeAsync(RequestCode.EndTransaction, end.ToExtFields())).Code;
 
-    /// <summary>Counts the messages in queue 0 of the topics.</summary>
     private static long Stored(TestBroker broker, params string[] topics) => topics.Sum(topic => broker.Store.QueueBounds(topic, 0).Max);
 }

@@ -20,7 +20,7 @@ public sealed class ServerCommandLineTests
     [InlineData("proxy -n 127.0.0.1:1 -pc /no/such/file", "proxy: there is no settings file /no/such/file")]
     [InlineData("proxy -n 127.0.0.1:1 --acl /no/such/file", "proxy: --acl: there is no file /no/such/file")]
     [InlineData("broker -x", "broker: unknown argument '-x' (see broker -h)")]
-    [InlineData("broker -c", "broker: -c needs a value (see broker -h)")]
+    [InlineData("broker -c", "broker: Required argument missing for option: '-c' (see broker -h)")]
     [InlineData("broker -c /no/such/file", "broker: there is no settings file /no/such/file")]
     [InlineData("namesrv --health-port 0", "namesrv: --health-port: '0' is not a port from 1 to 65535")]
     [InlineData("namesrv --fault-control", "namesrv: unknown argument '--fault-control' (see namesrv -h)")]
@@ -119,7 +119,7 @@ public sealed class ServerCommandLineTests
         using var process = Start("broker", "-c", folder["x.conf"]);
         await SaysAsync(process, "boot success");
         using var http = new HttpClient();
-        var text = await http.GetStringAsync($"http://127.0.0.1:{port}/metrics", TestContext.Current.CancellationToken);
+        var text = await http.GetStringAsync($"http://127.0.0.1:{port}/metrics", Ct);
         Assert.Contains("rocketmq_broker_permission", text, StringComparison.Ordinal);
         Assert.Contains("cluster=\"DefaultCluster\"", text, StringComparison.Ordinal);
         await StopAsync(process);
@@ -165,7 +165,7 @@ public sealed class ServerCommandLineTests
         using var process = Start("namesrv", "-c", folder["x.conf"], "--health-port", $"{port}");
         await SaysAsync(process, "boot success");
         using var http = new HttpClient();
-        Assert.Equal("Healthy", await http.GetStringAsync($"http://127.0.0.1:{port}/health", TestContext.Current.CancellationToken));
+        Assert.Equal("Healthy", await http.GetStringAsync($"http://127.0.0.1:{port}/health", Ct));
         await StopAsync(process);
     }
 

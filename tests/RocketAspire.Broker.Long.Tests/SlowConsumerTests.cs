@@ -10,8 +10,6 @@ public sealed class SlowConsumerTests
     private const int Pulls = 2000;
     private const int AnswerBytes = 256 * 1024;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>Half a gigabyte of answers is asked for and not read.</summary>
     [Fact]
     public async Task A_consumer_that_asks_and_does_not_read_costs_little_memory_and_gets_all_when_it_reads()

@@ -6,11 +6,8 @@ using RocketAspire.Broker.Simulation.Plans;
 
 namespace RocketAspire.Broker.Simulation;
 
-/// <summary>How an episode went.</summary>
 /// <param name="Violation">Null when every rule held.</param>
 /// <param name="Steps">How many steps of the plan began.</param>
-/// <param name="Deliveries">Messages that consumers got.</param>
-/// <param name="History">What happened.</param>
 internal sealed record Outcome(ViolationException? Violation, int Steps, long Deliveries, IReadOnlyList<string> History);
 
 /// <summary>Runs one plan on new brokers, ends all faults, and demands everything that the brokers still owe.</summary>

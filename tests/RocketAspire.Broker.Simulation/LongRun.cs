@@ -5,7 +5,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation;
 
-/// <summary>Runs episodes from the command line.</summary>
 internal static class LongRun
 {
     private const int EpisodesAtOnce = 6;

@@ -1,6 +1,6 @@
 using System.Net;
 using RocketAspire.Broker.Simulation.Model;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Broker.Simulation;
 

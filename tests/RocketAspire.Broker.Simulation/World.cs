@@ -46,7 +46,6 @@ internal sealed class World
     /// <summary>Topics that exist, with their groups, as far as the operator knows.</summary>
     public HashSet<string> ReadyTopics { get; } = [];
 
-    /// <summary>How many queues the operator has given each topic.</summary>
     public Dictionary<string, int> Queues { get; } = Names.Topics.ToDictionary(static topic => topic, static _ => Names.Queues);
 
     /// <summary>Sets the wall clock of all nodes and clients, forward or back.</summary>

@@ -3,7 +3,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>Answers one kind of a broker's requests, as a client does.</summary>
 internal sealed class AnsweringProcessor(int code, Func<RemotingCommand, RemotingCommand?> answer) : IRequestProcessor
 {
     public int Code => code;

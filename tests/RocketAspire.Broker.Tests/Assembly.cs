@@ -1,3 +1,4 @@
+global using static RocketAspire.TestSupport.TestToken;
 using RocketAspire.TestSupport;
 using Xunit.Sdk;
 using Xunit.v3;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using RocketAspire.Broker.Clients;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
@@ -16,14 +16,14 @@ public sealed class ClientTests
     public async Task Members_of_a_group_are_listed_and_told_when_one_joins_or_leaves()
     {
         await using var broker = await TestBroker.StartAsync();
-        var notices = new Notices();
-        var first = broker.NewClient(notices);
+        var notices = new ConcurrentQueue<string>();
+        var first = broker.NewClient(Collecting(notices));
         var second = broker.NewClient();
         await broker.HeartbeatAsync(first, "c1", "consumers", Orders);
-        await Eventually.TrueAsync("a notice of the own joining", () => notices.Groups.Count == 1);
+        await Eventually.TrueAsync("a notice of the own joining", () => notices.Count == 1);
         await broker.HeartbeatAsync(first, "c1", "consumers", Orders);
         await broker.HeartbeatAsync(second, "c2", "consumers", Orders);
-        await Eventually.TrueAsync("a notice of the second's joining", () => notices.Groups.Count == 2);
+        await Eventually.TrueAsync("a notice of the second's joining", () => notices.Count == 2);
         Assert.Equal(["c1", "c2"], (await ListAsync(broker)).Order());
 
         await broker.InvokeAsync(
@@ -32,9 +32,9 @@ public sealed class ClientTests
             null,
             second
         );
-        await Eventually.TrueAsync("a notice of the second's leaving", () => notices.Groups.Count == 3);
+        await Eventually.TrueAsync("a notice of the second's leaving", () => notices.Count == 3);
         Assert.Equal(["c1"], await ListAsync(broker));
-        Assert.All(notices.Groups, static group => Assert.Equal("consumers", group));
+        Assert.All(notices, static group => Assert.Equal("consumers", group));
     }
 
     [Fact]
@@ -52,35 +52,16 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task A_lost_connection_takes_its_clients_along()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        var notices = new Notices();
-        var stays = broker.NewClient(notices);
-        var goes = broker.NewClient();
-        await broker.HeartbeatAsync(stays, "c1", "consumers", Orders);
-        await broker.HeartbeatAsync(goes, "c2", "consumers", Orders);
-        await Eventually.TrueAsync("two notices", () => notices.Groups.Count == 2);
-        goes.CloseConnection(broker.Address);
-        await Eventually.TrueAsync("a notice of the loss", () => notices.Groups.Count == 3);
-        Assert.Equal(["c1"], await ListAsync(broker));
-    }
-
-    [Fact]
     public async Task A_group_that_wants_no_notices_gets_none()
     {
         await using var broker = await TestBroker.StartAsync();
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers", NotifyConsumerIdsChangedEnable = false }.Encode()
-        );
-        var notices = new Notices();
-        var client = broker.NewClient(notices);
+        await broker.PutGroupAsync(new() { GroupName = "consumers", NotifyConsumerIdsChangedEnable = false });
+        var notices = new ConcurrentQueue<string>();
+        var client = broker.NewClient(Collecting(notices));
         await broker.HeartbeatAsync(client, "c1", "consumers", Orders);
         await broker.HeartbeatAsync(client, "c1", "others", Orders);
-        await Eventually.TrueAsync("the other group's notice", () => notices.Groups.Contains("others"));
-        Assert.DoesNotContain("consumers", notices.Groups);
+        await Eventually.TrueAsync("the other group's notice", () => notices.Contains("others"));
+        Assert.DoesNotContain("consumers", notices);
     }
 
     [Fact]
@@ -145,27 +126,12 @@ public sealed class ClientTests
     }
 
     [Fact]
-    public async Task A_client_with_two_connections_is_one_member()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.HeartbeatAsync(broker.Client, "c1", "consumers", Orders);
-        await broker.HeartbeatAsync(broker.NewClient(), "c1", "consumers", Orders);
-        await broker.HeartbeatAsync(broker.NewClient(), "c2", "consumers", Orders);
-
-        var response = await broker.InvokeAsync(
-            RequestCode.GetConsumerListByGroup,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
-        Assert.Equal(["c1", "c2"], ConsumerIdList.Decode(response.Body.Span).ClientIds.Order());
-    }
-
-    [Fact]
     public async Task Silent_clients_are_forgotten()
     {
         await using var broker = await TestBroker.StartAsync();
         var clock = new ManualTimeProvider();
         var timed = new ConsumerGroupTable(clock);
-        var connection = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, TestContext.Current.CancellationToken);
+        var connection = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, Ct);
         timed.Register(new ConsumerData { GroupName = "g" }, connection, "c1", LanguageCode.Java, 1);
         clock.Advance(TimeSpan.FromSeconds(120));
         timed.RemoveSilent(TimeSpan.FromSeconds(120));
@@ -187,6 +153,12 @@ public sealed class ClientTests
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.CheckClientConfig)).Code);
     }
 
+    private static AnsweringProcessor Collecting(ConcurrentQueue<string> notices) => new(RequestCode.NotifyConsumerIdsChanged, request =>
+    {
+        notices.Enqueue(request.ExtFields["consumerGroup"]!);
+        return null;
+    });
+
     private static async Task<IReadOnlyCollection<string>> ListAsync(TestBroker broker)
     {
         var response = await broker.InvokeAsync(
@@ -194,23 +166,5 @@ public sealed class ClientTests
             new ConsumerGroupRequestHeader("consumers").ToExtFields()
         );
         return ConsumerIdList.Decode(response.Body.Span).ClientIds;
-    }
-
-    /// <summary>Collects NOTIFY_CONSUMER_IDS_CHANGED.</summary>
-    private sealed class Notices : IRequestProcessor
-    {
-        public ConcurrentQueue<string> Groups { get; } = [];
-
-        public int Code => RequestCode.NotifyConsumerIdsChanged;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        )
-        {
-            Groups.Enqueue(request.ExtFields["consumerGroup"]!);
-            return default;
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -9,12 +10,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>Sends of one connection that arrive together.</summary>
 public sealed class CombinedSendTests
 {
     private const int Sends = 20;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Sends_that_arrive_together_share_a_write_and_each_has_its_own_answer()
@@ -155,7 +153,7 @@ public sealed class CombinedSendTests
         {
             length += await stream.ReadAsync(received.AsMemory(length), Ct).AsTask().WaitAsync(TestBroker.Long, Ct);
             answers.Clear();
-            var rest = new ReadOnlySequence<byte>(received, 0, length);
+            var rest = new ReadOnlySpan<byte>(received, 0, length);
             while (RemotingFrame.TryRead(ref rest, out var answer)) answers.Add(answer);
         }
 

@@ -1,5 +1,5 @@
 using RocketAspire.Broker.Tests.Transactions;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -78,11 +78,7 @@ public sealed class ForeignClientTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "x");
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers" }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers" });
         var fields = new ExtFields
         {
             { "consumerGroup", "consumers" },

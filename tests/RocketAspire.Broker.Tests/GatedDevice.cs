@@ -11,12 +11,10 @@ internal sealed class GatedDevice : IStorageDevice
     private int _waiting;
     private int _writes;
 
-    /// <summary>Flushes that are held back now.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
     public bool FailFlushes { get; set; }
 
-    /// <summary>Writes to the commit log so far.</summary>
     public int Writes => Volatile.Read(ref _writes);
 
     public bool FailWrites { get; set; }

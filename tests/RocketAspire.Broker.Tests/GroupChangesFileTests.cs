@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
@@ -79,7 +80,7 @@ public sealed class GroupChangesFileTests
     private static async Task<IEnumerable<string>> SavedAsync(PowerLossDevice device, SubscriptionGroupTable groups)
     {
         var file = new StateFile(Path.Combine(Options.ConfigDirectory, groups.FileName), device);
-        return SubscriptionGroupAndVersion.Decode(await file.ReadAsync(TestContext.Current.CancellationToken)).Groups.Keys;
+        return SubscriptionGroupAndVersion.Decode(await file.ReadAsync(Ct)).Groups.Keys;
     }
 
     private static async Task PutAsync(SubscriptionGroupTable groups, TableFiles files, params string[] names)
@@ -104,7 +105,7 @@ public sealed class GroupChangesFileTests
         var (configuration, time) = (new LiveOptions(Options), new ManualTimeProvider());
         var tables = new ReplicatedTables(new(configuration, time), new(configuration, time), new(), new());
         var files = new TableFiles(tables, Options, device, time, NullLogger.Instance);
-        await files.LoadAsync(TestContext.Current.CancellationToken);
+        await files.LoadAsync(Ct);
         return (tables.Groups, files);
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Popping;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -7,7 +8,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>What a consumer group's settings do, and that all of 5.x's are kept.</summary>
 public sealed class GroupSettingsTests
 {
     private const string Settings = """

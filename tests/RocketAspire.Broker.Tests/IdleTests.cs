@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Tests.Popping;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;

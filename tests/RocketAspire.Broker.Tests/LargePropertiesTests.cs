@@ -3,8 +3,8 @@ using System.Text;
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Tests.Transactions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;

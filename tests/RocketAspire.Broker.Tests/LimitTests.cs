@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;

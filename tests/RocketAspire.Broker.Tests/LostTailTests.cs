@@ -1,7 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Popping;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
@@ -42,7 +42,7 @@ public sealed class LostTailTests
         await using (var master = await StartAsync(device))
         {
             await PopTests.FillAsync(master, 5);
-            await master.Store.WaitFlushedAsync(master.Store.MaxPhysicalOffset, TestBroker.Long, TestContext.Current.CancellationToken);
+            await master.Store.WaitFlushedAsync(master.Store.MaxPhysicalOffset, TestBroker.Long, Ct);
             device.PowerOff();
         }
 

@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Tests.Releases;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

@@ -163,7 +163,7 @@ public sealed class OffsetFilesTests : IAsyncLifetime
 
         static async Task<long> ReadAsync(OffsetStorage storage)
         {
-            var read = await storage.ReadAsync(static json => ConsumerOffsets.Decode(json), TestContext.Current.CancellationToken);
+            var read = await storage.ReadAsync(static json => ConsumerOffsets.Decode(json), Ct);
             return read.Value![("orders", "consumers")][0];
         }
     }

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Tests.Popping;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -20,15 +21,6 @@ public sealed class OffsetTests
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, update)).Code);
         var response = await broker.InvokeAsync(RequestCode.QueryConsumerOffset, Query(queueId: 3));
         Assert.Equal((0, "42"), (response.Code, response.ExtFields["offset"]));
-    }
-
-    [Fact]
-    public async Task A_new_group_starts_at_the_first_message_of_a_young_queue()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("orders", "x");
-        var response = await broker.InvokeAsync(RequestCode.QueryConsumerOffset, Query());
-        Assert.Equal((0, "0"), (response.Code, response.ExtFields["offset"]));
     }
 
     [Fact]

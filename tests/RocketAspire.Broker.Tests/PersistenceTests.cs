@@ -1,6 +1,6 @@
 using RocketAspire.Broker.Replication;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
@@ -18,11 +18,7 @@ public sealed class PersistenceTests
         Assert.Contains("orders", TopicsIn(folder).Keys);
         await broker.SentAsync("auto", "x");
         Assert.Contains("auto", TopicsIn(folder).Keys);
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers" }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers" });
         Assert.Contains(
             "consumers",
             SubscriptionGroupAndVersion.Decode(LiveFile.Bytes(Config(folder, "subscriptionGroup.json"))).Groups.Keys
@@ -37,11 +33,7 @@ public sealed class PersistenceTests
         {
             await broker.SentAsync("orders", "x");
             await broker.CommittedAsync("consumers", "orders", 0, 1);
-            await broker.InvokeAsync(
-                RequestCode.UpdateAndCreateSubscriptiongroup,
-                null,
-                new SubscriptionGroupConfig { GroupName = "consumers", RetryMaxTimes = 7 }.Encode()
-            );
+            await broker.PutGroupAsync(new() { GroupName = "consumers", RetryMaxTimes = 7 });
         }
 
         Assert.False(File.Exists(folder["store/abort"]));
@@ -109,7 +101,7 @@ public sealed class PersistenceTests
         if (hadSlave)
         {
             using var state = new ReplicationStateFile(ReplicationStateFile.In(folder["store/config"], new FileSystemDevice()));
-            await state.UpdateAsync(static now => now with { KnownSlaves = [1] }, TestContext.Current.CancellationToken);
+            await state.UpdateAsync(static now => now with { KnownSlaves = [1] }, Ct);
         }
 
         await using var broker = await TestBroker.StartAsync(folder: folder);

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -73,18 +74,10 @@ public sealed class PullTests
         await broker.CreateTopicAsync("orders", queues: 2);
         Assert.Equal(ResponseCode.SubscriptionGroupNotExist, (await broker.PullAsync(TestBroker.PullHeader("orders"))).Code);
 
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers", ConsumeEnable = false }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers", ConsumeEnable = false });
         Assert.Equal(ResponseCode.NoPermission, (await broker.PullAsync(TestBroker.PullHeader("orders"))).Code);
 
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers" }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers" });
         Assert.Equal(ResponseCode.TopicNotExist, (await broker.PullAsync(TestBroker.PullHeader("unknown"))).Code);
         Assert.Equal(ResponseCode.SystemError, (await broker.PullAsync(TestBroker.PullHeader("orders", queueId: 2))).Code);
         await broker.CreateTopicAsync("orders", perm: 2);

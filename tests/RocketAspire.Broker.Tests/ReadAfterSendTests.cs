@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -80,5 +81,5 @@ public sealed class ReadAfterSendTests : IAsyncLifetime
 
     /// <summary>Bypasses the harness, which would fill the queues itself.</summary>
     private ValueTask<RemotingCommand> AskAsync(int code, ExtFields fields) => _broker.Client.InvokeAsync(
-        _broker.Address, RemotingCommand.CreateRequest(code, fields), TestBroker.Long, TestContext.Current.CancellationToken);
+        _broker.Address, RemotingCommand.CreateRequest(code, fields), TestBroker.Long, Ct);
 }

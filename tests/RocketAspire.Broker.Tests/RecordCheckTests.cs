@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Releases;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 

@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Popping;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;

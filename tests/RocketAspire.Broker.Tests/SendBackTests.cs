@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -106,11 +106,7 @@ public sealed class SendBackTests
     public async Task A_group_without_retry_queues_drops_what_is_sent_back()
     {
         await using var broker = await TestBroker.StartAsync();
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers", RetryQueueNums = 0 }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers", RetryQueueNums = 0 });
         await broker.SentAsync("orders", "x");
         var record = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record))).Code);
@@ -128,11 +124,7 @@ public sealed class SendBackTests
             (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record))).Code
         );
 
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = "consumers" }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = "consumers" });
         var nowhere = new ConsumerSendMsgBackRequestHeader { Offset = 1_000_000, Group = "consumers" }.ToExtFields();
         var response = await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, nowhere);
         Assert.Equal((ResponseCode.SystemError, "look message by offset failed, 1000000"), (response.Code, response.Remark));

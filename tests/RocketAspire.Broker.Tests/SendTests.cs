@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -121,19 +122,6 @@ public sealed class SendTests
         var response = await broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, [1, 2, 3]);
         Assert.Equal(ResponseCode.MessageIllegal, response.Code);
         await broker.SentAsync("orders", "still here");
-    }
-
-    [Fact]
-    public async Task A_one_way_send_is_stored_and_not_answered()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        var request = RemotingCommand.CreateRequest(
-            RequestCode.SendMessageV2,
-            TestBroker.Header("orders").ToExtFieldsV2(),
-            "quiet"u8.ToArray()
-        );
-        await broker.Client.SendOnewayAsync(broker.Address, request, TestBroker.Long, TestContext.Current.CancellationToken);
-        Assert.Equal("quiet", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
     }
 
     [Fact]

@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>Runs the built server as a user does.</summary>
 internal static class ServerProgram
 {
     public static RunningProgram Start(params string[] arguments) => Start(null, arguments);

@@ -6,21 +6,19 @@ using static RocketAspire.Broker.Tests.ServerProgram;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>What a node makes of a settings file that its author's editor changed.</summary>
 [Collection(nameof(ServerProcessTests))]
-public sealed class SettingsFileStartTests
+public sealed class SettingsFileStartTests : TemporaryFolderCase
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_node_starts_with_values_that_Apache_takes_and_says_what_it_uses()
     {
-        using var folder = new TemporaryFolder();
         File.WriteAllText(
-            folder["node.conf"],
+            Folder["node.conf"],
             "diskMaxUsedSpaceRatio=99\nmetricsExporterType=LOG\n"
                 + $"listenPort=+{FreePorts.Next()}\nbrokerIP1=127.0.0.1\nstorePathRootDir=store\n");
-        using var process = Start(folder.Path, ["broker", "-c", "node.conf"]);
+        using var process = Start(Folder.Path, ["broker", "-c", "node.conf"]);
         await SaysAsync(process, "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95");
         await SaysAsync(process, "metricsExporterType: LOG has no effect here");
         await SaysAsync(process, "boot success");
@@ -29,23 +27,21 @@ public sealed class SettingsFileStartTests
     [Fact]
     public async Task A_node_never_starts_on_defaults_beside_a_file_that_it_can_not_read()
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["broker.json"], "{ \"brokerRole\": \"SLAVE\" }");
-        var (code, _, error) = await RunAsync("broker", "-c", folder["broker.json"]);
+        File.WriteAllText(Folder["broker.json"], "{ \"brokerRole\": \"SLAVE\" }");
+        var (code, _, error) = await RunAsync("broker", "-c", Folder["broker.json"]);
         Assert.Equal(
-            (2, $"broker: {folder["broker.json"]}: line 1: "
+            (2, $"broker: {Folder["broker.json"]}: line 1: "
                 + $"{{: the file has no setting of a broker; write lines such as listenPort=10911\n"), (code, error));
     }
 
     [Fact]
     public async Task A_setting_changed_at_run_time_comes_into_the_file_of_a_relative_path()
     {
-        using var folder = new TemporaryFolder();
         var port = FreePorts.Next();
         File.WriteAllText(
-            folder["broker.conf"],
+            Folder["broker.conf"],
             $"# ours\nbrokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={port}\nstorePathRootDir=store\ndeleteWhen=04 # at night\n");
-        using var process = Start(folder.Path, ["broker", "-c", "broker.conf"]);
+        using var process = Start(Folder.Path, ["broker", "-c", "broker.conf"]);
         await SaysAsync(process, "boot success");
         await using var client =
             new RemotingClient(new RemotingClientOptions(), Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance);
@@ -56,22 +52,21 @@ public sealed class SettingsFileStartTests
         Assert.Equal(
             $"# ours\nbrokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={port}\nstorePathRootDir=store\n"
                 + "deleteWhen=05\nfileReservedTime=48\n",
-            await File.ReadAllTextAsync(folder["broker.conf"], Token));
+            await File.ReadAllTextAsync(Folder["broker.conf"], Token));
     }
 
     [Fact]
     public async Task Messages_stay_where_they_were_when_a_path_is_read_another_way_now()
     {
-        using var folder = new TemporaryFolder();
         // What a broker made of this path as long as it read files as Apache's does.
         var earlier = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes("订单"));
-        Directory.CreateDirectory(folder[earlier]);
+        Directory.CreateDirectory(Folder[earlier]);
         File.WriteAllText(
-            folder["broker.conf"], $"brokerIP1=127.0.0.1\nlistenPort={FreePorts.Next()}\nstorePathRootDir={folder.AsSetting()}/订单\n");
-        using var process = Start("broker", "-c", folder["broker.conf"]);
-        await SaysAsync(process, $"the data stays in {folder[earlier]}");
+            Folder["broker.conf"], $"brokerIP1=127.0.0.1\nlistenPort={FreePorts.Next()}\nstorePathRootDir={Folder.AsSetting()}/订单\n");
+        using var process = Start("broker", "-c", Folder["broker.conf"]);
+        await SaysAsync(process, $"the data stays in {Folder[earlier]}");
         await SaysAsync(process, "boot success");
-        Assert.True(Directory.Exists(folder[Path.Combine(earlier, "commitlog")]));
-        Assert.False(Directory.Exists(folder["订单"]));
+        Assert.True(Directory.Exists(Folder[Path.Combine(earlier, "commitlog")]));
+        Assert.False(Directory.Exists(Folder["订单"]));
     }
 }

@@ -1,5 +1,5 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Tests;
 /// <summary>
 /// A power failure or a bad disk leaves a state file cut, zeroed or missing: the broker goes on with its copy, or says what it lacks.
 /// </summary>
-public sealed class StateFileDamageTests
+public sealed class StateFileDamageTests : TemporaryFolderCase
 {
     public static TheoryData<string, bool> Files => new()
     {
@@ -25,9 +25,8 @@ public sealed class StateFileDamageTests
     [MemberData(nameof(Files))]
     public async Task Damage_at_any_place_leaves_the_copy(string name, bool isProgress)
     {
-        using var folder = new TemporaryFolder();
-        await LiveAsync(folder);
-        var path = folder[Path.Combine("store", name)];
+        await LiveAsync(Folder);
+        var path = Folder[Path.Combine("store", name)];
         var (whole, copy) = (File.ReadAllBytes(path), File.ReadAllBytes(path + ".bak"));
         foreach (var damaged in Damages(whole))
         {
@@ -35,7 +34,7 @@ public sealed class StateFileDamageTests
             if (damaged is null) File.Delete(path);
             else File.WriteAllBytes(path, damaged);
             var log = new CollectedLogs();
-            await using var broker = await TestBroker.StartAsync(WithUsers, folder, loggerFactory: log);
+            await using var broker = await TestBroker.StartAsync(WithUsers, Folder, loggerFactory: log);
             Assert.Equal(3, broker.Node.Tables.Groups.Peek("consumers")!.RetryMaxTimes);
             Assert.True(
                 broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0) > 0,
@@ -48,9 +47,8 @@ public sealed class StateFileDamageTests
     [MemberData(nameof(Files))]
     public async Task Without_an_intact_copy_only_progress_may_be_lost(string name, bool isProgress)
     {
-        using var folder = new TemporaryFolder();
-        await LiveAsync(folder);
-        var path = folder[Path.Combine("store", name)];
+        await LiveAsync(Folder);
+        var path = Folder[Path.Combine("store", name)];
         var whole = File.ReadAllBytes(path);
         foreach (var damaged in Damages(whole).OfType<byte[]>())
         {
@@ -59,13 +57,13 @@ public sealed class StateFileDamageTests
             var log = new CollectedLogs();
             if (isProgress)
             {
-                await using var broker = await TestBroker.StartAsync(WithUsers, folder, loggerFactory: log);
+                await using var broker = await TestBroker.StartAsync(WithUsers, Folder, loggerFactory: log);
                 Assert.True(log.Contains("Lost is the progress of "), $"the log doesn't say what is lost:\n{log}");
                 if (damaged.Length == whole.Length - 1) Assert.True(log.Contains("orders@consumers"), log.ToString());
             }
             else
             {
-                var e = await Assert.ThrowsAsync<StoreException>(() => TestBroker.StartAsync(WithUsers, folder, loggerFactory: log));
+                var e = await Assert.ThrowsAsync<StoreException>(() => TestBroker.StartAsync(WithUsers, Folder, loggerFactory: log));
                 Assert.Contains(Path.GetFileName(name) + " can't be read", e.Message, StringComparison.Ordinal);
                 Assert.Equal(damaged, File.ReadAllBytes(path));
             }
@@ -92,9 +90,7 @@ public sealed class StateFileDamageTests
             await broker.SentAsync("orders", "x");
             await broker.InvokeAsync(
                 RequestCode.UpdateConsumerOffset, new UpdateConsumerOffsetRequestHeader("consumers", "orders", 0, i).ToExtFields());
-            await broker.InvokeAsync(
-                RequestCode.UpdateAndCreateSubscriptiongroup, null,
-                new SubscriptionGroupConfig { GroupName = "consumers", RetryMaxTimes = 3 }.Encode());
+            await broker.PutGroupAsync(new() { GroupName = "consumers", RetryMaxTimes = 3 });
             await broker.CreateTopicAsync($"topic-{i}");
         }
     }

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;

@@ -4,7 +4,6 @@ using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>What a broker takes out of a message's properties, and what it adds, before it stores the message.</summary>
 public sealed class StoredPropertiesTests
 {
     [Fact]

@@ -30,7 +30,7 @@ public sealed class TableFileDamageTests
     {
         var storage = new RepairingStorage();
         using var file = new TableFile(new ConsumerOffsetTable(), storage, NullLogger.Instance, isProgress: true);
-        var loading = file.LoadAsync(TestContext.Current.CancellationToken);
+        var loading = file.LoadAsync(Ct);
 
         var saving = file.TrySaveAsync();
         storage.Repaired.SetResult();
@@ -57,7 +57,7 @@ public sealed class TableFileDamageTests
                 Write(device, $"{Folder}/{table.FileName}", isCut ? damaged[..at] : damaged);
                 Write(device, $"{Folder}/{table.FileName}.bak", Encoding.UTF8.GetBytes(before));
                 using var file = new TableFile(table, Folder, device, NullLogger.Instance);
-                await file.LoadAsync(TestContext.Current.CancellationToken);
+                await file.LoadAsync(Ct);
                 var read = Encoding.UTF8.GetString(table.ToJson());
                 Assert.True(expected == read, $"{name}, {(isCut ? "cut" : "zero")} at {at}: {read}");
             }

@@ -1,6 +1,6 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 

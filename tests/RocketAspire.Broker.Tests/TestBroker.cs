@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -55,8 +56,6 @@ internal sealed class TestBroker : IAsyncDisposable
             return Node.Store;
         }
     }
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <param name="time">
     /// A <see cref="ManualTimeProvider"/> also holds the timers. On the <see cref="TestClock"/>, the date moves too.
@@ -132,7 +131,6 @@ internal sealed class TestBroker : IAsyncDisposable
         await Eventually.TrueAsync("the slave to know the topic", () => slave.Node.Tables.Topics.Find("Orders") is not null);
     }
 
-    /// <summary>Another client with a connection of its own.</summary>
     public RemotingClient NewClient(params IRequestProcessor[] callbacks)
     {
         var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance, callbacks);
@@ -174,7 +172,6 @@ internal sealed class TestBroker : IAsyncDisposable
     public Task<RemotingCommand> SendAsync(SendMessageRequestHeader header, byte[] body, RemotingClient? client = null) =>
         InvokeAsync(header.Batch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2, header.ToExtFieldsV2(), body, client);
 
-    /// <summary>Sends and insists that it was stored.</summary>
     public async Task<SendMessageResponseHeader> SentAsync(string topic, string body, int queueId = 0, string? properties = null)
     {
         var response = await SendAsync(topic, body, queueId, properties);
@@ -218,6 +215,9 @@ internal sealed class TestBroker : IAsyncDisposable
         await Eventually.TrueAsync($"{count} messages in {topic}:{queueId}", () => Node.Store.QueueBounds(topic, queueId).Max >= count);
         return await PulledAsync(topic, queueId);
     }
+
+    public Task<RemotingCommand> PutGroupAsync(SubscriptionGroupConfig group) =>
+        InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, group.Encode());
 
     public async Task CreateTopicAsync(string topic, int queues = 4, int perm = 6)
     {

@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>The rules by which the harness keeps tests from racing.</summary>
 public sealed class TestBrokerTests
 {
     [Fact]

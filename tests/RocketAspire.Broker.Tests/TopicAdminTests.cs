@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Stats;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;

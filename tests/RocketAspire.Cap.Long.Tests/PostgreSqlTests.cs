@@ -6,11 +6,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Long.Tests;
 
-/// <summary>CAP's outbox in a real database.</summary>
 public sealed class PostgreSqlTests(PostgreSqlServer database) : IClassFixture<PostgreSqlServer>
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_event_is_sent_when_its_transaction_commits_and_not_when_it_rolls_back()
     {

@@ -45,7 +45,7 @@ internal sealed class SampleProcess : IAsyncDisposable
     /// <summary>False: CAP hasn't created its tables yet.</summary>
     public async Task<bool> OrderAsync(string item)
     {
-        using var answer = await _http.PostAsync($"/orders/{item}", null, TestContext.Current.CancellationToken);
+        using var answer = await _http.PostAsync($"/orders/{item}", null, Ct);
         return answer.IsSuccessStatusCode;
     }
 
@@ -54,7 +54,7 @@ internal sealed class SampleProcess : IAsyncDisposable
     {
         try
         {
-            return await _http.GetFromJsonAsync<Parcels>("/parcels", TestContext.Current.CancellationToken);
+            return await _http.GetFromJsonAsync<Parcels>("/parcels", Ct);
         }
         catch (HttpRequestException) when (!_program.HasExited)
         {

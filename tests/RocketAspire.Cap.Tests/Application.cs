@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using DotNetCore.CAP;
 using DotNetCore.CAP.Internal;
 using DotNetCore.CAP.Transport;
@@ -10,7 +9,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Tests;
 
-/// <summary>An application with CAP and RocketMQ.</summary>
 internal sealed class Application : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -23,7 +21,6 @@ internal sealed class Application : IAsyncDisposable
         _log = log;
     }
 
-    /// <summary>What the application has logged.</summary>
     public string Log => string.Join(Environment.NewLine, _log.Lines);
 
     public MemoryStorage Storage { get; }
@@ -38,13 +35,12 @@ internal sealed class Application : IAsyncDisposable
 
     /// <summary>Starts an application whose connection string <c>rocketmq</c> contains the name servers.</summary>
     /// <param name="configure">Changes CAP's options; null: with <c>UseRocketMQ("rocketmq")</c> and a storage in memory.</param>
-    /// <param name="subscribers">Instances whose methods subscribe.</param>
     public static async Task<Application> StartAsync(
         string nameServers, Action<CapOptions>? configure, params ICapSubscribe[] subscribers)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "shop" });
         builder.Configuration.AddInMemoryCollection([new("ConnectionStrings:rocketmq", nameServers)]);
-        var log = new LineLog();
+        var log = new LineLog(LogLevel.Information, static (level, text, error) => $"{DateTime.Now:HH:mm:ss.fff} {level}: {text} {error}");
         builder.Logging.AddProvider(log);
         foreach (var subscriber in subscribers) builder.Services.AddSingleton(subscriber.GetType(), _ => subscriber);
         var storage = new MemoryStorage();
@@ -60,7 +56,7 @@ internal sealed class Application : IAsyncDisposable
         var application = new Application(builder.Build(), storage, log);
         try
         {
-            await application._host.StartAsync(TestContext.Current.CancellationToken);
+            await application._host.StartAsync(Ct);
             // It starts in the background, and nothing can be published before its tables exist.
             await Eventually.TrueAsync("CAP to start", () => application.Log.Contains("CAP started", StringComparison.Ordinal));
             return application;
@@ -76,25 +72,5 @@ internal sealed class Application : IAsyncDisposable
     {
         await _host.StopAsync(CancellationToken.None);
         if (_host is IAsyncDisposable host) await host.DisposeAsync();
-    }
-
-    private sealed class LineLog : ILoggerProvider, ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue($"{DateTime.Now:HH:mm:ss.fff} {logLevel}: {formatter(state, exception)} {exception}");
-
-        public void Dispose()
-        {
-        }
     }
 }

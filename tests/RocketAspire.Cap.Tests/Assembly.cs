@@ -1,3 +1,4 @@
+global using static RocketAspire.TestSupport.TestToken;
 using Xunit.Sdk;
 using Xunit.v3;
 

@@ -13,7 +13,7 @@ public sealed class BuildStepTests
     [InlineData(false)]
     public async Task The_OpenAPI_build_step_neither_consumes_nor_retries_stored_messages(bool hasConnectionString)
     {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
+        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         using var build = new OpenApiBuild();
         await using var shop = await Application.StartAsync(
             hasConnectionString ? rocketmq.ConnectionString : "", null, new CreatedOrders());

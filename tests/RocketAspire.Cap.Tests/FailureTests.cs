@@ -6,11 +6,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cap.Tests;
 
-/// <summary>What becomes of events while a broker or CAP's storage fails, and when an application stops.</summary>
 public sealed class FailureTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_event_that_the_storage_refuses_comes_again()
     {

@@ -1,6 +1,5 @@
 namespace RocketAspire.Cap.Tests;
 
-/// <summary>RocketMQ's names for those of CAP.</summary>
 public sealed class NameTests
 {
     [Fact]

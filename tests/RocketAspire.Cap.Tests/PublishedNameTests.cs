@@ -8,8 +8,6 @@ public sealed class PublishedNameTests
 {
     private const string Name = "tenant:created";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_way_to_publish_refuses_the_name_with_advice_and_stores_nothing()
     {

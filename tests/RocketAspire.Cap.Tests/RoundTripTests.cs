@@ -8,8 +8,6 @@ namespace RocketAspire.Cap.Tests;
 /// <summary>Events that go through CAP, RocketMQ and CAP again, and those of services without CAP.</summary>
 public sealed class RoundTripTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_event_arrives_with_its_name_its_headers_and_an_empty_body()
     {

@@ -6,7 +6,6 @@ namespace RocketAspire.Cap.Tests;
 
 internal sealed record Order(int Number, string Item);
 
-/// <summary>What a subscriber received.</summary>
 internal sealed record Received(Order? Order, CapHeader Headers)
 {
     public string Name => Headers["cap-msg-name"]!;
@@ -44,7 +43,6 @@ internal sealed class PaidOrders : ICapSubscribe
     public void Handle(Order? order, [FromCap] CapHeader headers) => Seen.Enqueue(new Received(order, headers));
 }
 
-/// <summary>Notes how many of its handlers run at a time.</summary>
 /// <param name="together">The first handlers wait until so many run.</param>
 internal abstract class CountingSubscriber(int together = 1)
 {

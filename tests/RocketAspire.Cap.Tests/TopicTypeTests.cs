@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using DotNetCore.CAP.Internal;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -10,8 +10,6 @@ namespace RocketAspire.Cap.Tests;
 /// <summary>Apache's proxy accepts only messages of their topic's type, and serves no administration.</summary>
 public sealed class TopicTypeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -3,7 +3,6 @@ using RocketAspire.Chaos.Load;
 
 namespace RocketAspire.Chaos.Tests;
 
-/// <summary>The checker finds nothing in a correct run, and finds each kind of damage in a damaged run.</summary>
 public sealed class CheckerTests
 {
     private const int Seeds = 25;

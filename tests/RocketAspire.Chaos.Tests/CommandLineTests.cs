@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Faults;
 
 namespace RocketAspire.Chaos.Tests;
 
-/// <summary>What the program takes and what it refuses.</summary>
 public sealed class CommandLineTests
 {
     [Fact]

@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Faults;
 
 namespace RocketAspire.Chaos.Tests;
 
-/// <summary>A seed is a schedule.</summary>
 public sealed class ScheduleTests
 {
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(120);

@@ -3,6 +3,7 @@ using System.Net;
 using RocketAspire.Chaos.Check;
 using RocketAspire.Chaos.Load;
 using RocketAspire.Protocol.Messages;
+using MessageRecord = RocketAspire.Client.MessageRecord;
 
 namespace RocketAspire.Chaos.Tests;
 
@@ -47,7 +48,6 @@ internal sealed class SoundRun
 
     public List<SendAttempt> Sends { get; } = [];
 
-    /// <summary>Of each node, by queue.</summary>
     public List<Dictionary<QueueName, List<StoredMessage>>> Views { get; }
 
     public List<MemoryLog> Logs { get; }
@@ -66,7 +66,6 @@ internal sealed class SoundRun
         Logs = [new GroupLogs(Group, _log.End, [.. Logs], ReadsArePermanent)],
     });
 
-    /// <summary>Any message with that outcome.</summary>
     public SendAttempt Any(SendOutcome outcome, Random random)
     {
         var all = Sends.Where(s => s.Outcome == outcome).ToList();
@@ -129,7 +128,6 @@ internal sealed class SoundRun
     }
 }
 
-/// <summary>A commit log in memory.</summary>
 internal sealed class MemoryLog(string node, int fileSize) : IReplicaLog
 {
     private readonly List<byte[]> _files = [];

@@ -5,7 +5,6 @@ using RocketAspire.Chaos.Load;
 using RocketAspire.Chaos.Report;
 using RocketAspire.Client;
 using RocketAspire.Local;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport.Processes;
 
 namespace RocketAspire.Chaos;

@@ -1,6 +1,5 @@
 using System.Text;
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Long.Tests.ModelSteps;
 
@@ -12,8 +11,6 @@ public sealed class ClientModelTests
     private const int Keys = 12;
 
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(1);
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <param name="orderly">The consumer takes its queues in order.</param>
     /// <param name="moves">

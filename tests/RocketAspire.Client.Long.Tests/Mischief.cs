@@ -34,7 +34,6 @@ internal sealed class Mischief(int seed, TimeSpan timeout, bool corrects)
     /// <summary>Places that a broker told a consumer to pass over.</summary>
     public ConcurrentDictionary<(string Broker, int Queue, long Offset), bool> PassedOver { get; } = new();
 
-    /// <summary>How often each kind was done.</summary>
     public ConcurrentDictionary<string, int> Done { get; } = new(StringComparer.Ordinal);
 
     public void End() => _ended = true;

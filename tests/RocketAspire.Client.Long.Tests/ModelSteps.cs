@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Long.Tests;
 
-/// <summary>What the model tests of queues and of pop share.</summary>
 internal static class ModelSteps
 {
     public static readonly string[] Brokers = ["broker-a", "broker-b", "broker-c"];

@@ -23,7 +23,6 @@ internal sealed class PopHistory(IReadOnlyList<ScriptedBroker> brokers, bool inO
     private readonly ConcurrentQueue<string> _problems = [];
     private int _calls;
 
-    /// <summary>How often a handler has begun.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
     public int DeadLetters => Stored(DeadTopic).Count();
@@ -63,7 +62,6 @@ internal sealed class PopHistory(IReadOnlyList<ScriptedBroker> brokers, bool inO
             _problems.Enqueue($"{Text(record)} at {place} was acknowledged without a success, a retry or a dead letter");
     }
 
-    /// <summary>What the group has yet to do.</summary>
     public IEnumerable<string> Unfinished()
     {
         var acknowledged = Popped().Where(static one => one.Message.IsAcknowledged).Select(static one => one.Place).ToHashSet();

@@ -22,8 +22,6 @@ public sealed class PopModelTests
         Receiver,
     }
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(MemberKind.Handlers)]
     [InlineData(MemberKind.InOrder)]

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Tests;
 

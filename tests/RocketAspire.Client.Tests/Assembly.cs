@@ -1,3 +1,5 @@
+global using static RocketAspire.Client.Tests.TestMessages;
+global using static RocketAspire.TestSupport.TestToken;
 using RocketAspire.TestSupport;
 using Xunit.Sdk;
 using Xunit.v3;

@@ -1,18 +1,12 @@
 using System.Collections.Concurrent;
-using System.Text;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>What applications learn about the queues of their consumers.</summary>
 public sealed class AssignmentTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Theory]
     [InlineData(true, MessageModel.Clustering)]
     [InlineData(false, MessageModel.Broadcasting)]

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Serialization;
 using RocketAspire.Client.Tests.Contract;
 
@@ -16,7 +15,7 @@ public sealed partial class BoundTypeTests
     public async Task A_bound_type_needs_no_topic_and_keeps_its_tag_in_another_one()
     {
         await using var producer = await RocketMQProducer.StartAsync(
-            new() { NameServers = "127.0.0.1:1", Group = "shop" }, TestContext.Current.CancellationToken);
+            new() { NameServers = "127.0.0.1:1", Group = "shop" }, Ct);
         var message = producer.CreateMessage<ShopEvent>(new Cancelled(7));
         Assert.Equal(("Orders", "cancelled", """{"reason":"late","orderNumber":7}"""), (message.Topic, message.Tag, Text(message)));
         Assert.Equal("paid", producer.CreateMessage("Archive", new Paid(1)).Tag);
@@ -41,8 +40,6 @@ public sealed partial class BoundTypeTests
         Assert.Throws<NotSupportedException>(() => new JsonPayloadSerializer(OnlyBase.Default).Serialize<Empty>(new Plain(1, 2)));
         Assert.Throws<NotSupportedException>(() => RocketMQMessage.Of("T", new Plain(1, 2), OnlyBase.Default.Empty));
     }
-
-    private static string Text(RocketMQMessage message) => Encoding.UTF8.GetString(message.Body.Span);
 
     private abstract record Empty;
 

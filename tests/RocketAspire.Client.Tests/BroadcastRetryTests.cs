@@ -2,11 +2,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>A broadcasting member retries a failed message itself.</summary>
 public sealed class BroadcastRetryTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_whose_handler_throws_comes_again_while_the_queue_continues()
     {

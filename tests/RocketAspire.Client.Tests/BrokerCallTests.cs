@@ -11,8 +11,6 @@ public sealed class BrokerCallTests
 {
     private static readonly MessageQueue Queue = new("TopicA", "broker-a", 2);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(ResponseCode.Success, SendStatus.Ok)]
     [InlineData(ResponseCode.FlushDiskTimeout, SendStatus.FlushDiskTimeout)]
@@ -161,7 +159,7 @@ public sealed class BrokerCallTests
     [InlineData(ResponseCode.PullNotFound, PullStatus.NoNewMessage)]
     [InlineData(ResponseCode.PullRetryImmediately, PullStatus.NoMatchedMessage)]
     [InlineData(ResponseCode.PullOffsetMoved, PullStatus.OffsetIllegal)]
-    public async Task A_pull_without_messages_says_why(int code, PullStatus status)
+    internal async Task A_pull_without_messages_says_why(int code, PullStatus status)
     {
         await using var cluster = new StubCluster();
         var broker = await cluster.ServeAsync((RequestCode.PullMessage, request => Pulled(request, code, [])));

@@ -7,8 +7,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class BusyBrokerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_send_waits_for_a_busy_broker_unless_it_may_not_retry()
     {

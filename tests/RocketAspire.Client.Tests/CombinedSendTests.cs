@@ -1,16 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Messages of concurrent callers that travel in one request.</summary>
 public sealed class CombinedSendTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_sender_gets_the_place_and_ids_of_its_own_message()
     {

@@ -11,8 +11,6 @@ public sealed class ConsumerCostTests
     private const int Queues = 50;
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_start_of_a_group_neither_registers_nor_rebalances_the_other_groups_of_its_client()
     {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -10,10 +9,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>What brokers do to consumers: go, come back, forget them, and ask them things.</summary>
 public sealed class ConsumerFailoverTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Fact]
     public async Task With_a_broker_that_goes_and_comes_back_an_orderly_consumer_receives_everything_sent()
     {

@@ -12,8 +12,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>What must not hold a consumer up: an operator's request, a broker that doesn't answer, a log that fails.</summary>
 public sealed class ConsumerFaultTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_that_an_operator_sends_to_the_handler_does_not_block_its_connection()
     {
@@ -78,7 +76,7 @@ public sealed class ConsumerFaultTests
         var options = cluster.Consumer() with
         {
             Orderly = orderly,
-            LoggerFactory = new FailingLogs(),
+            LoggerFactory = FailingLogs(),
             Observers = [new FailingObserver()],
             SuspendTime = TimeSpan.FromMilliseconds(20),
         };
@@ -100,7 +98,7 @@ public sealed class ConsumerFaultTests
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with { LoggerFactory = new FailingLogs(), Observers = [new FailingObserver()] }, Ct);
+            cluster.Producer() with { LoggerFactory = FailingLogs(), Observers = [new FailingObserver()] }, Ct);
 
         Assert.True((await producer.SendAsync(new RocketMQMessage(ScriptedCluster.Topic, new byte[1]), Ct)).IsAcknowledged);
     }
@@ -117,24 +115,6 @@ public sealed class ConsumerFaultTests
     }
 
     /// <summary>Loggers throw when a provider does.</summary>
-    private sealed class FailingLogs : ILoggerFactory, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            throw new AggregateException("An error occurred while writing to logger(s).");
-
-        public void Dispose()
-        {
-            // It holds nothing.
-        }
-    }
+    private static LineLog FailingLogs() =>
+        new(LogLevel.Trace, static (_, _, _) => throw new AggregateException("An error occurred while writing to logger(s)."));
 }

@@ -1,14 +1,9 @@
-using System.Text;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
 public sealed class ConsumerLimitsTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Fact]
     public async Task A_slow_handler_never_gets_more_buffered_than_the_limit()
     {

@@ -1,15 +1,9 @@
-using System.Text;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Consumers that the application pauses, such as during an outage of its database.</summary>
 public sealed class ConsumerPauseTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Fact]
     public async Task A_paused_topic_also_keeps_its_retries_and_others_continue()
     {

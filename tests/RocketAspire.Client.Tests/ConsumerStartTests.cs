@@ -1,5 +1,3 @@
-using System.Text;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -9,22 +7,19 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Where consumers begin when what they were told of a queue isn't there, or isn't true any more.</summary>
 public sealed class ConsumerStartTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
+    private readonly Received _received = new();
 
     [Fact]
     public async Task A_missing_topic_is_reported_once_and_waited_for()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         using var logs = new CollectedLogs();
-        var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
             cluster.Consumer("Mistyped") with
             {
                 LoggerFactory = logs,
             },
-            received.HandleAsync,
+            _received.HandleAsync,
             Ct
         );
 
@@ -32,7 +27,7 @@ public sealed class ConsumerStartTests
 
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         await producer.SendAsync(Message("Mistyped", "first"), Ct);
-        await Eventually.TrueAsync("its first message", () => received.Texts.Contains("first"));
+        await Eventually.TrueAsync("its first message", () => _received.Texts.Contains("first"));
         Assert.Single(logs.ToString().Split('\n'), static line => line.Contains("doesn't exist", StringComparison.Ordinal));
     }
 
@@ -47,7 +42,6 @@ public sealed class ConsumerStartTests
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         await producer.SendAsync(Message(topic, "old"), Ct);
         await cluster.ReadAsync(topic, 1);
-        var received = new Received();
         var options = cluster.Consumer(topic) with
         {
             MessageModel = model,
@@ -55,14 +49,14 @@ public sealed class ConsumerStartTests
             OffsetFile = folder["offsets.json"],
             PollTimeout = TimeSpan.FromMinutes(1),
         };
-        await using (var first = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct))
+        await using (var first = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct))
             await Eventually.TrueAsync("a pull that its broker holds", () => Pulled(first) > 0);
 
         await producer.SendAsync(Message(topic, "meanwhile"), Ct);
-        await using var second = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
+        await using var second = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct);
 
-        await Eventually.TrueAsync("what was sent meanwhile", () => received.Texts.Contains("meanwhile"));
-        Assert.Equal(received.Count, received.Texts.Distinct().Count());
+        await Eventually.TrueAsync("what was sent meanwhile", () => _received.Texts.Contains("meanwhile"));
+        Assert.Equal(_received.Count, _received.Texts.Distinct().Count());
 
         long Pulled(RocketMQConsumer consumer) =>
             consumer
@@ -81,7 +75,6 @@ public sealed class ConsumerStartTests
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         for (var i = 0; i < 3; i++) await producer.SendAsync(Message(topic, i), Ct);
         await cluster.ReadAsync(topic, 3);
-        var received = new Received();
         var options = cluster.Consumer(topic) with { PersistInterval = TimeSpan.FromMilliseconds(100) };
         await cluster.Admin.Groups.CreateOrUpdateAsync(new SubscriptionGroupConfig { GroupName = options.Group }, cancellationToken: Ct);
         var progress = new UpdateConsumerOffsetRequestHeader(options.Group, topic, 0, 100).ToExtFields();
@@ -91,14 +84,14 @@ public sealed class ConsumerStartTests
             Ct
         );
 
-        await using var consumer = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct);
         await Eventually.TrueAsync("progress at the queue's end", async () =>
             await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)) == 3
         );
         await producer.SendAsync(Message(topic, "new"), Ct);
 
-        await received.HasAsync(1);
-        Assert.Equal(["new"], received.Texts);
+        await _received.HasAsync(1);
+        Assert.Equal(["new"], _received.Texts);
     }
 
     [Fact]
@@ -106,9 +99,8 @@ public sealed class ConsumerStartTests
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("autoCreateTopicEnable=false");
         var topic = $"Later-{Guid.NewGuid():N}";
-        var received = new Received();
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), _received.HandleAsync, Ct);
 
         var e = await Assert.ThrowsAsync<RocketMQTopicNotFoundException>(() => producer.SendAsync(Message(topic, "early"), Ct).AsTask());
         Assert.Contains(topic, e.Message);
@@ -136,7 +128,7 @@ public sealed class ConsumerStartTests
             }
         });
 
-        await received.HasAsync(1);
-        Assert.Equal(["there"], received.Texts);
+        await _received.HasAsync(1);
+        Assert.Equal(["there"], _received.Texts);
     }
 }

@@ -1,16 +1,10 @@
 using System.Collections.Concurrent;
-using System.Text;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
 public sealed class ConsumerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Fact]
     public async Task In_order_a_failure_holds_up_its_queue_only()
     {

@@ -1,15 +1,11 @@
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Credentials that change while a client runs.</summary>
 public sealed class CredentialsProviderTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task New_credentials_come_before_the_old_ones_end()
     {

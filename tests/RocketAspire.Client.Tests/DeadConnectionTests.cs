@@ -1,6 +1,5 @@
 using RocketAspire.Client.Tests.Popping;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -9,8 +8,6 @@ namespace RocketAspire.Client.Tests;
 public sealed class DeadConnectionTests
 {
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(15);
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public Task Sends_resume_after_each_loss_also_through_a_proxy() => DirectAndByProxyAsync(static async (cluster, relay) =>

@@ -7,11 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Where a dead letter came from, and why it is one.</summary>
 public sealed class DeadLetterTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("RETRY_TOPIC", "shop%Orders", "Orders")]
     [InlineData("DLQ_ORIGIN_TOPIC", "shop%Orders", "Orders")]

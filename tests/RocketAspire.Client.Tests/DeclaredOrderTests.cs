@@ -19,8 +19,6 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
     private EmbeddedCluster _cluster = null!;
     private int _questions;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQConsumerOptions Options => _cluster.Consumer(Topic, Group) with
     {
         SuspendTime = TimeSpan.FromMilliseconds(20),

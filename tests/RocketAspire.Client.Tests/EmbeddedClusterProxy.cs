@@ -20,6 +20,6 @@ internal static class EmbeddedClusterProxy
             MetadataMaxAge = TimeSpan.FromSeconds(1),
             ProducerHeartbeatInterval = TimeSpan.FromMilliseconds(200),
         };
-        return cluster.Own(await EmbeddedProxy.StartAsync(options, NullLoggerFactory.Instance, TestContext.Current.CancellationToken));
+        return cluster.Own(await EmbeddedProxy.StartAsync(options, NullLoggerFactory.Instance, Ct));
     }
 }

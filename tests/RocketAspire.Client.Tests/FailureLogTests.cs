@@ -10,8 +10,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class FailureLogTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_outage_of_a_cluster_logs_one_warning_and_its_end()
     {

@@ -6,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Handlers that never end, as many as may run at once and more.</summary>
 public sealed class HungHandlerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_member_whose_handlers_all_hang_leaves_its_queues_to_others_until_some_end()
     {

@@ -6,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>What people write, and what the client says where it can't work.</summary>
 public sealed class InputTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(" paid", "use 'paid'")]
     [InlineData("paid\t", "use 'paid'")]

@@ -1,19 +1,13 @@
 using System.Collections.Concurrent;
-using System.Text;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Code of applications that takes part in all sends and deliveries.</summary>
 public sealed class InterceptorTests
 {
     private const string Header = "tenant";
 
     private static readonly AsyncLocal<string?> Tenant = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
     public async Task A_tenant_travels_with_messages_batches_and_retries()

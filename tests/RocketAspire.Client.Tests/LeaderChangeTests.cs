@@ -1,4 +1,3 @@
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -7,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>A consumer of a group whose leader dies: the next leader takes the number 0 over, at another address.</summary>
 public sealed class LeaderChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Next_leader_is_asked_as_soon_as_the_name_server_knows_it()
     {

@@ -11,8 +11,6 @@ public sealed class LeavingTests
     // An unregistration that doesn't wait for the heartbeat arrives within this time.
     private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromSeconds(2);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_slow_heartbeat_does_not_register_a_stopped_member_again()
     {

@@ -7,8 +7,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>A search says when its result may lack messages.</summary>
 public sealed class LimitedSearchTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(63, 1, 64, 63)]
     [InlineData(70, 1, 1000, 64)]

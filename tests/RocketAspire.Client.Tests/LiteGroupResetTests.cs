@@ -5,8 +5,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class LiteGroupResetTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_admin_sees_and_resets_a_group_that_reads_lite_topics()
     {

@@ -6,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>What a commit counts as done depends on who asks for it.</summary>
 public sealed class LitePullCommitTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_commit_by_the_reader_counts_its_message_and_one_by_a_timer_does_not()
     {

@@ -5,8 +5,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class LitePullTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static RocketMQLitePullOptions Options(EmbeddedCluster cluster, string? topic, string group) => new()
     {
         NameServers = cluster.NameServers,

@@ -4,12 +4,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Sends to lite topics.</summary>
 public sealed class LiteSendTests
 {
     private static readonly RocketMQMessage Message = new("Chats", "x"u8.ToArray()) { LiteTopic = "session-1" };
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task All_messages_of_a_lite_topic_go_to_the_queue_that_a_proxy_selects()

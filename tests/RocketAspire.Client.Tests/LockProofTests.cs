@@ -12,8 +12,6 @@ public sealed class LockProofTests
     // The consumer trusts a lock for 30 s, and brokers keep it for 60 s.
     private static readonly TimeSpan Election = TimeSpan.FromSeconds(32);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_consumer_still_reports_a_lock_that_it_could_not_renew_during_an_election()
     {

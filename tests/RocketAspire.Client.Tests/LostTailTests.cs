@@ -23,8 +23,6 @@ public sealed class LostTailTests : IAsyncLifetime
     private NetworkRelay _relay = null!;
     private long _keptBytes;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQConsumerOptions Options => _cluster.Consumer(Topic, Group) with
     {
         NameServers = _relay.NameServers,

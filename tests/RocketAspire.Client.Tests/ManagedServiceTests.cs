@@ -1,5 +1,4 @@
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -7,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Addresses, namespaces and traces as managed services want them.</summary>
 public sealed class ManagedServiceTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("http://MQ_INST_123_Ab9.region.example:8080", "MQ_INST_123_Ab9.region.example:8080", "MQ_INST_123_Ab9")]
     [InlineData("MQ_INST_123_Ab9.region.example:80", "MQ_INST_123_Ab9.region.example:80", "MQ_INST_123_Ab9")]

@@ -5,8 +5,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Clients that bear one id.</summary>
 public sealed class MemberConflictTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Two_clients_with_one_instance_name_are_reported_as_an_error()
     {

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -7,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>A name server that was started a moment ago knows a part of the brokers, or none. The others know better.</summary>
 public sealed class NameServerDisagreementTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static RocketMQMessage Message => new(ScriptedCluster.Topic, new byte[1]);
 
     private static TopicRouteData? Only(string broker, TopicRouteData? route) => route is null ? null : route with

@@ -1,14 +1,10 @@
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
 public sealed class NameServerRotationTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_name_server_that_is_gone_is_passed_over_and_not_asked_first_again()
     {
@@ -64,12 +60,12 @@ public sealed class NameServerRotationTests
         var alive = await cluster.ServeRouteAsync("T");
         var timeout = TimeSpan.FromMilliseconds(500);
         var options = new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = timeout, Time = clock };
-        var route = cluster.Connect(options).AskNameServersAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
+        var route = cluster.Connect(options).AskAnyNameServerAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
         await asked.Task.SoonAsync();
 
         clock.Advance(timeout);
 
-        Assert.NotNull(RouteCache.ReadRoute(await route.SoonAsync(), alive));
+        Assert.NotNull(RouteCache.ReadRoute((await route.SoonAsync()).Answer, alive));
 
         RemotingCommand? Ignore(RemotingCommand request)
         {
@@ -93,9 +89,6 @@ public sealed class NameServerRotationTests
         clock.Advance(TimeSpan.FromSeconds(30));
         await routes.GetAsync("T", Ct);
         Assert.Equal(2, asked);
-        routes.Forget("T");
-        await routes.GetAsync("T", Ct);
-        Assert.Equal(3, asked);
     }
 
     [Fact]

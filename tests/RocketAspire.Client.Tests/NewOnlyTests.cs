@@ -1,5 +1,4 @@
 using System.Text;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -8,10 +7,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Groups that begin with new messages: everything that arrives after their start, and nothing from before.</summary>
 public sealed class NewOnlyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
-
     [Fact]
     public async Task The_first_messages_of_a_later_topic_are_new()
     {

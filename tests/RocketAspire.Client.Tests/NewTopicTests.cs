@@ -1,4 +1,3 @@
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -8,8 +7,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Topics that their first message makes, in a cluster of two masters.</summary>
 public sealed class NewTopicTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("broker-a")]
     [InlineData("broker-b")]

@@ -9,8 +9,6 @@ namespace RocketAspire.Client.Tests;
 /// </summary>
 public sealed class OffsetCorrectionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static string[] Bodies(string name, int count) => [.. Enumerable.Range(0, count).Select(i => $"{name}{i}")];
 
     [Theory]
@@ -75,7 +73,7 @@ public sealed class OffsetCorrectionTests
         };
         consumer.Pause();
 
-        var body = new Protocol.Bodies.QueueOffsetsBody([.. queues.Select(static queue => KeyValuePair.Create(queue.ToWire(), 2L))]);
+        var body = new Protocol.Bodies.QueueOffsetsBody([.. queues.Select(static queue => KeyValuePair.Create(queue, 2L))]);
         var fields = new ExtFields { ["topic"] = ScriptedCluster.Topic, ["group"] = "consumers", ["timestamp"] = "0" };
         fields["isForce"] = "true";
         var reset = RemotingCommand.CreateRequest(RequestCode.ResetConsumerClientOffset, fields, body.Encode(quoteKeys: false));

@@ -4,16 +4,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>The file in which a broadcasting consumer keeps its progress, after a power failure.</summary>
-public sealed class OffsetFileTests
+public sealed class OffsetFileTests : TemporaryFolderCase
 {
     private static readonly MessageQueue Queue = new("T", "broker-a", 0);
 
     [Fact]
     public async Task A_cut_file_gives_way_to_its_copy()
     {
-        using var folder = new TemporaryFolder();
-        var path = folder["offsets.json"];
+        var path = Folder["offsets.json"];
         await KeepAsync(path, 5);
         await KeepAsync(path, 9);
         var whole = File.ReadAllBytes(path);
@@ -27,8 +25,7 @@ public sealed class OffsetFileTests
     [Fact]
     public async Task A_consumer_starts_anew_when_the_copy_is_damaged_too()
     {
-        using var folder = new TemporaryFolder();
-        var path = folder["offsets.json"];
+        var path = Folder["offsets.json"];
         File.WriteAllText(path, "{\"offsetTable\":{");
         File.WriteAllText(path + ".bak", "");
         Assert.Equal(-1, new LocalOffsetStore(path, NullLogger.Instance).Noted(Queue));
@@ -40,6 +37,6 @@ public sealed class OffsetFileTests
     {
         var store = new LocalOffsetStore(path, NullLogger.Instance);
         store.Note(Queue, offset);
-        await store.PersistAsync([Queue], TestContext.Current.CancellationToken);
+        await store.PersistAsync([Queue], Ct);
     }
 }

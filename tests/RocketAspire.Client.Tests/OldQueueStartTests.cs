@@ -14,8 +14,6 @@ public sealed class OldQueueStartTests
     private readonly Received _received = new();
     private readonly CollectedLogs _logs = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <param name="progress">The group's offset at broker-a: 3 follows a message that is 5 hours old, and 1 follows none.</param>
     /// <param name="expected">The messages that the group gets from broker-b.</param>
     [Theory]

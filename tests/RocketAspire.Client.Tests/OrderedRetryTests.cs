@@ -4,12 +4,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>How long an ordered queue pauses after a failure, and when its message becomes a dead letter.</summary>
 public sealed class OrderedRetryTests
 {
     private static readonly RocketMQConsumerOptions Default = new() { Group = "g" };
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public void The_pause_doubles_from_one_second_to_thirty()

@@ -2,17 +2,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Queues that are consumed in order: their locks, and who wakes them after a rest.</summary>
 public sealed class OrderlyQueueTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_rest_that_is_over_before_the_call_has_ended_wakes_the_queue_all_the_same()
     {

@@ -9,8 +9,6 @@ public sealed class OutageCostTests
 {
     private const int Topics = 200;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

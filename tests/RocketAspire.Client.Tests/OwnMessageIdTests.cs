@@ -3,12 +3,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Ids that the application gives its messages.</summary>
 public sealed class OwnMessageIdTests
 {
     private static readonly RocketMQMessage Message = new("Orders", "x"u8.ToArray());
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Each_kind_of_send_keeps_the_id_and_brokers_store_a_repeated_one_twice()

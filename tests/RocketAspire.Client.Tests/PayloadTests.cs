@@ -86,15 +86,15 @@ public sealed partial class PayloadTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var (orders, parcels) = (await cluster.TopicAsync(1), await cluster.TopicAsync(1));
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), TestContext.Current.CancellationToken);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(orders), async (message, token) =>
         {
             await producer.SendAsync(message.ToMessage(parcels), token);
             return ConsumeResult.Success;
-        }, TestContext.Current.CancellationToken);
+        }, Ct);
         await using var next = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(parcels), received.HandleAsync, TestContext.Current.CancellationToken);
+            cluster.Consumer(parcels), received.HandleAsync, Ct);
 
         var sent = await producer.SendAsync(new RocketMQMessage(orders, "x"u8.ToArray())
         {
@@ -102,7 +102,7 @@ public sealed partial class PayloadTests
             Keys = ["4711"],
             ShardingKey = "ada",
             Properties = new Dictionary<string, string> { ["tenant"] = "blue" },
-        }, TestContext.Current.CancellationToken);
+        }, Ct);
         await received.HasAsync(1);
 
         var forwarded = received.Messages.Single();

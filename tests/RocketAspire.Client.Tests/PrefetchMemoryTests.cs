@@ -4,12 +4,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>The memory that fetched messages occupy.</summary>
 public sealed class PrefetchMemoryTests
 {
     private const int MiB = 1024 * 1024;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public void A_finished_message_behind_an_unfinished_one_keeps_only_its_offset()

@@ -1,7 +1,6 @@
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
@@ -14,8 +13,6 @@ public sealed class ProbeTests
     private const string Group = "consumers";
 
     private readonly Received _received = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Few_probes_are_under_way_at_a_time()

@@ -7,8 +7,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class ProducerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
     private static string Text(RocketMQReceivedMessage message) => Encoding.UTF8.GetString(message.Body.Span);

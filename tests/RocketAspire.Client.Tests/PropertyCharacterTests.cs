@@ -1,5 +1,4 @@
 using RocketAspire.Client.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -7,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Whole characters of properties, keys, tags and sharding keys arrive intact, or the send throws.</summary>
 public sealed class PropertyCharacterTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData('\u0001')]
     [InlineData('\u0002')]

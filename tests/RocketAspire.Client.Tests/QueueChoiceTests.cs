@@ -2,17 +2,13 @@ using System.Text;
 using RocketAspire.Client.Routing;
 using RocketAspire.Client.Sending;
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Where messages without a key go.</summary>
 public sealed class QueueChoiceTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public void The_share_of_a_broker_that_is_passed_over_falls_to_all_other_queues_alike()
     {

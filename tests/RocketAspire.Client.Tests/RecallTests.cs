@@ -4,11 +4,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Timed messages that their producer takes back.</summary>
 public sealed class RecallTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static RocketMQMessage Message(string topic, string text, TimeSpan? after = null) =>
         new(topic, Encoding.UTF8.GetBytes(text)) { DeliverAfter = after };
 

@@ -6,8 +6,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>A topic is deleted and created again under a running consumer, so that its queues begin at offset 0 again.</summary>
 public sealed class RecreatedTopicTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <param name="count">The new messages: fewer than the ten old ones, as many, or more.</param>
     /// <param name="throughProxy">The consumer connects to a proxy.</param>
     /// <param name="isRestarted">The consumer starts at the group's progress, and has fetched none of the old messages.</param>

@@ -1,8 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -13,10 +10,6 @@ namespace RocketAspire.Client.Tests;
 public sealed class RefusalTests
 {
     private static readonly AclCredentials Account = new("an-account", "its own secret");
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, string text) => new(topic, Encoding.UTF8.GetBytes(text));
 
     [Fact]
     public async Task A_wrong_key_is_told_with_code_broker_and_advice_and_the_right_one_works()

@@ -9,8 +9,6 @@ public sealed class RefusedSendTests
 {
     private const string FewReplicas = "in-sync replicas not enough";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(ResponseCode.SystemError, FewReplicas)]
     [InlineData(ResponseCode.SystemError, "create mapped file failed, server is busy or broken.")]

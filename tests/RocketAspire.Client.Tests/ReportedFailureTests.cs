@@ -1,7 +1,6 @@
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -12,8 +11,6 @@ public sealed class ReportedFailureTests
     private static readonly MessageQueue Queue = new(ScriptedCluster.Topic, "broker-a", 0);
 
     private readonly CollectedLogs _logs = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(true)]

@@ -9,8 +9,6 @@ public sealed class RestartedBrokerTests
     // Far more than a test may take: what happens sooner was not left to the usual rounds.
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Producers_and_consumers_use_a_broker_soon_after_it_is_back_each_time()
     {

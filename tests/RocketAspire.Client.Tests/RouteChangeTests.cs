@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -9,8 +8,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>What a producer makes of routes that are about to change, long before it would ask for them again by itself.</summary>
 public sealed class RouteChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static RocketMQProducerOptions Options(string nameServer) =>
         new()
         {

@@ -7,8 +7,6 @@ namespace RocketAspire.Client.Tests;
 /// <summary>Messages of one key stay in one queue while a broker is away.</summary>
 public sealed class ShardingKeyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static RocketMQMessage Message(string key) => new(ScriptedCluster.Topic, Encoding.UTF8.GetBytes(key)) { ShardingKey = key };
 
     [Theory]
@@ -50,7 +48,7 @@ public sealed class ShardingKeyTests
         cluster.Telling = static (_, _, route) => route! with
         {
             QueueDatas = [.. route.QueueDatas.Select(
-                static data => data.BrokerName == "broker-b" ? data with { Perm = Protocol.Bodies.PermName.Read } : data)],
+                static data => data.BrokerName == "broker-b" ? data with { Perm = PermName.Read } : data)],
         };
         await Eventually.TrueAsync(
             "a route with four queues", async () => (await producer.GetQueuesAsync(ScriptedCluster.Topic, Ct)).Count == 4);

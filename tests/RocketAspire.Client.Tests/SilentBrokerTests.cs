@@ -12,24 +12,12 @@ public sealed class SilentBrokerTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Sends_to_it_go_to_another_broker_long_before_their_time_is_up()
     {
         await using var cluster = new StubCluster();
         var nameServer = await RouteAsync(cluster, ("broker-a", 0, await FrozenAsync(cluster)), ("broker-b", 0, await WellAsync(cluster)));
-        await using var producer = await RocketMQProducer.StartAsync(
-            new()
-            {
-                NameServers = nameServer,
-                Group = "g",
-                RequestTimeout = Long,
-                SendTimeout = Long,
-                StopGrace = TimeSpan.Zero,
-            },
-            Ct
-        );
+        await using var producer = await ProducerAsync(nameServer);
 
         var results = await Task.WhenAll(
                 Enumerable.Range(0, 10).Select(_ => producer.SendAsync(new RocketMQMessage("T", "m"u8.ToArray()), Ct).AsTask())
@@ -46,17 +34,7 @@ public sealed class SilentBrokerTests
         var beats = 0;
         var frozen = await FrozenAsync(cluster, () => Interlocked.Increment(ref beats));
         var nameServer = await RouteAsync(cluster, ("broker-a", 0, frozen), ("broker-b", 0, await WellAsync(cluster)));
-        await using var producer = await RocketMQProducer.StartAsync(
-            new()
-            {
-                NameServers = nameServer,
-                Group = "g",
-                RequestTimeout = Long,
-                SendTimeout = Long,
-                StopGrace = TimeSpan.Zero,
-            },
-            Ct
-        );
+        await using var producer = await ProducerAsync(nameServer);
         using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(Ct);
 
         var sending = producer
@@ -97,7 +75,7 @@ public sealed class SilentBrokerTests
         };
         await File.WriteAllBytesAsync(
             options.OffsetFile,
-            new QueueOffsetsBody([KeyValuePair.Create(new Protocol.Bodies.MessageQueue("T", "broker-a", 0), 1L)]).Encode(quoteKeys: false),
+            new QueueOffsetsBody([KeyValuePair.Create(new MessageQueue("T", "broker-a", 0), 1L)]).Encode(quoteKeys: false),
             Ct
         );
         await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
@@ -151,7 +129,7 @@ public sealed class SilentBrokerTests
         );
         var gaps = new List<string>();
 
-        await Assert.ThrowsAsync<Remoting.RemotingTimeoutException>(() => admin.Topics.GetStatusAsync("T", Ct));
+        await Assert.ThrowsAsync<RemotingTimeoutException>(() => admin.Topics.GetStatusAsync("T", Ct));
         var known = await admin
             .WithGaps((node, why) => gaps.Add($"{node.BrokerName}: {why.GetType().Name}"))
             .Topics.GetStatusAsync("T", Ct);
@@ -160,13 +138,26 @@ public sealed class SilentBrokerTests
         Assert.Equal(["broker-a: RemotingTimeoutException"], gaps);
     }
 
+    private static ValueTask<RocketMQProducer> ProducerAsync(string nameServer) =>
+        RocketMQProducer.StartAsync(
+            new()
+            {
+                NameServers = nameServer,
+                Group = "g",
+                RequestTimeout = Long,
+                SendTimeout = Long,
+                StopGrace = TimeSpan.Zero,
+            },
+            Ct
+        );
+
     private static Task<string> StatusAsync(StubCluster cluster, string broker) =>
         cluster.ServeAsync(
             (RequestCode.GetTopicStatsInfo, request =>
                 request.CreateResponse(
                     0,
                     body: new TopicStatsTable([
-                        KeyValuePair.Create(new Protocol.Bodies.MessageQueue("T", broker, 0), new TopicOffset(0, 5, 0)),
+                        KeyValuePair.Create(new MessageQueue("T", broker, 0), new TopicOffset(0, 5, 0)),
                     ]).Encode(quoteKeys: false)
                 )
             )

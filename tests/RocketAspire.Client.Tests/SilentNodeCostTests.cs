@@ -12,8 +12,6 @@ public sealed class SilentNodeCostTests
     private const int Many = 30;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_silent_name_server_delays_the_start_once_for_all_topics()
     {

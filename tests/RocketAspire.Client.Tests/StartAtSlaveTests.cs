@@ -13,8 +13,6 @@ public sealed class StartAtSlaveTests
 
     private static readonly string[] Kinds = ["plain", "new only", "ordered", "pop", "pull", "receiver"];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_consumer_of_many_topics_reads_from_the_slaves_offset_and_asks_a_silent_master_nothing()
     {

@@ -1,16 +1,9 @@
-using System.Text;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Consumers whose subscriptions change while they run.</summary>
 public sealed class SubscriptionChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private static RocketMQMessage Message(string topic, object text, string? tag = null) =>
-        new(topic, Encoding.UTF8.GetBytes(text.ToString()!)) { Tag = tag };
-
     [Fact]
     public async Task Another_filter_applies_to_all_messages_after_the_change()
     {

@@ -4,11 +4,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Handlers that block their thread.</summary>
 public sealed class SynchronousHandlerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Handlers_that_block_run_side_by_side_and_leave_the_thread_pool_alone()
     {

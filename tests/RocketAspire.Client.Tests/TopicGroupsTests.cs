@@ -1,6 +1,5 @@
 using System.Net;
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -26,12 +25,11 @@ public sealed class TopicGroupsTests
         cluster.Telling = (_, _, route) => new() { QueueDatas = route!.QueueDatas, BrokerDatas = [group] };
         await using var connection = RocketMQConnection.Create(cluster.NameServers);
 
-        var groups = await new RocketMQAdmin(connection).Topics.GetConsumerGroupsAsync("Orders", TestContext.Current.CancellationToken);
+        var groups = await new RocketMQAdmin(connection).Topics.GetConsumerGroupsAsync("Orders", Ct);
 
         Assert.Equal(expected, string.Join(' ', groups));
     }
 
-    /// <param name="code">The request.</param>
     /// <param name="json">The body; null: the account lacks the right.</param>
     private sealed class Answer(int code, string? json) : IRequestProcessor
     {

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Tests;
 
 public sealed class TopicKindTests

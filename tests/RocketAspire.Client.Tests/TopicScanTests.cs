@@ -3,11 +3,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>Reading through a topic.</summary>
 public sealed class TopicScanTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_scan_reads_each_message_once_in_either_direction_and_tells_how_far_it_is()
     {

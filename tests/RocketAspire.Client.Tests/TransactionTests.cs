@@ -9,8 +9,6 @@ namespace RocketAspire.Client.Tests;
 
 public sealed class TransactionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task What_the_local_part_leaves_open_the_checker_decides()
     {
@@ -174,6 +172,4 @@ public sealed class TransactionTests
         await Eventually.TrueAsync("the committed message", async () => (await cluster.ReadAsync(topic)).Count > 0);
         Assert.Equal(["slow"], (await cluster.ReadAsync(topic)).Select(static message => Encoding.UTF8.GetString(message.Body.Span)));
     }
-
-    private static RocketMQMessage Message(string topic, string text) => new(topic, Encoding.UTF8.GetBytes(text));
 }

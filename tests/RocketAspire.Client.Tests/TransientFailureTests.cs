@@ -1,14 +1,10 @@
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>What exceptions say about another attempt.</summary>
 public sealed class TransientFailureTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(ResponseCode.SystemBusy, "[PCBUSY_CLEAN_QUEUE]broker busy", true)]
     [InlineData(ResponseCode.ServiceNotAvailable, "service not available now", true)]

@@ -1,13 +1,11 @@
 using System.Collections.Concurrent;
 using Polly;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>What a producer makes of a message that isn't stored safely.</summary>
 public sealed class UnacknowledgedSendTests : IAsyncDisposable
 {
     private static readonly RocketMQMessage Message = new("T", new byte[1]);
@@ -16,8 +14,6 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     private readonly ConcurrentQueue<RemotingCommand> _ends = new();
     private int _stored;
     private int _probes;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 

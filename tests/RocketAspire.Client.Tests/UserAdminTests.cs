@@ -1,6 +1,4 @@
 using System.Text;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -19,8 +17,6 @@ public sealed class UserAdminTests
 
     private static readonly AclCredentials Root = new("root", "a secret");
     private static readonly AclCredentials Shop = new("shop", "the shop's");
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_user_sends_and_consumes_what_its_policies_allow()

@@ -26,7 +26,7 @@ public sealed class ReleaseOfBrokerTests
         await using var apache = await ApacheStub.StartAsync(ApacheStub.V5_3_3);
         await using var connection = RocketMQConnection.Create(apache.NameServer);
 
-        Assert.Null(await new MessageCheck(connection, "broker-a").StoreProblemAsync(apache.Broker, TestContext.Current.CancellationToken));
+        Assert.Null(await new MessageCheck(connection, "broker-a").StoreProblemAsync(apache.Broker, Ct));
         Assert.Equal([RequestCode.GetBrokerConfig], apache.Received);
     }
 }

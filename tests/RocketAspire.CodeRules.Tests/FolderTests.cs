@@ -5,21 +5,20 @@ namespace RocketAspire.CodeRules.Tests;
 /// <summary>A file's folder tells its namespace, and the folders of a project reference each other one way.</summary>
 public sealed partial class FolderTests
 {
-    // Types that users of these packages know by their full names keep them wherever their files lie: they are in the package's root
-    // namespace, or in that of the library that they extend.
-    private static readonly string[] Released =
+    // What users call is in the package's root namespace wherever its file lies, or in that of the library that it extends.
+    private static readonly string[] Packages =
         ["RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.EntityFrameworkCore", "RocketAspire.Hosting"];
+
+    // The public types of a package that users get through another one are in that one's namespace, so they need no further using.
+    private static readonly Dictionary<string, string> PublicRoots = new(StringComparer.Ordinal)
+    {
+        ["RocketAspire.Protocol"] = "RocketAspire.Client",
+        ["RocketAspire.Remoting"] = "RocketAspire.Client",
+        ["RocketAspire.Clusters"] = "RocketAspire.Hosting",
+    };
 
     // Samples and templates have names of their own. The others extend another project's namespace, or keep frameworks apart in one folder.
     private static readonly string[] Others = ["RocketAspire.Testing.Proxy", "RocketAspire.Docs.Tests"];
-
-    /// <summary>Users know the types of its folders by their full names, also those that lie in the wrong one.</summary>
-    private const string ReleasedNamespaces = "RocketAspire.Protocol";
-
-    private const string Clusters = "RocketAspire.Clusters";
-
-    /// <summary>The public types of <see cref="Clusters"/> were released below this namespace.</summary>
-    private const string PublicRootOfClusters = "RocketAspire.Hosting";
 
     [Fact]
     public void A_files_namespace_is_its_folder()
@@ -35,29 +34,15 @@ public sealed partial class FolderTests
             var project = projects[folder];
             if (Others.Contains(project, StringComparer.Ordinal)) continue;
             var root = RootOf(folder + project + ".csproj") ?? project;
-            if (project == Clusters && Declarations(file).Any(IsPublic)) root = PublicRootOfClusters;
             var isKnownName = found == root || !found.StartsWith("RocketAspire.", StringComparison.Ordinal);
-            if (isKnownName && Released.Contains(project, StringComparer.Ordinal)) continue;
+            if (isKnownName && Packages.Contains(project, StringComparer.Ordinal)) continue;
             var expected = $"{root}.{Folder(file[folder.Length..]).Replace('/', '.')}".TrimEnd('.');
+            if (PublicRoots.TryGetValue(project, out var publicRoot) && Declarations(file).All(IsPublic))
+                expected = found.StartsWith(publicRoot, StringComparison.Ordinal) ? found : publicRoot;
             if (found != expected) problems.Add($"{file} has the namespace {found}, and its folder is that of {expected}");
         }
 
         Assert.True(problems.Count == 0, string.Join(Environment.NewLine, problems));
-    }
-
-    [Fact]
-    public void The_internal_types_of_Clusters_are_in_its_own_namespaces()
-    {
-        var problems =
-            from file in Repository.SourceFiles()
-            where file.StartsWith($"src/{Clusters}/", StringComparison.Ordinal)
-            let found = NamespaceOf(file)
-            where !$"{found}.".StartsWith($"{Clusters}.", StringComparison.Ordinal)
-            from declaration in Declarations(file)
-            where !IsPublic(declaration)
-            select $"{file} has the internal type {NameTests.TypeOf(declaration)} in {found}: give it a file in a namespace of {Clusters}";
-
-        Assert.Empty(problems);
     }
 
     /// <summary>A project's root holds what users call, so it may use all folders, and all may use its types.</summary>
@@ -67,7 +52,6 @@ public sealed partial class FolderTests
         var problems = new List<string>();
         foreach (var project in Repository.SourceFiles().Where(IsInFolder).GroupBy(static file => file.Split('/')[1]))
         {
-            if (project.Key == ReleasedNamespaces) continue;
             var files = project.Select(static file => new Source(file)).ToList();
             var references = files
                 .SelectMany(user => files.Where(used => used.Folder != user.Folder && user.Uses(used)).Select(used => (user, used)))
@@ -94,7 +78,7 @@ public sealed partial class FolderTests
 
     private static bool IsInFolder(string file) => file.StartsWith("src/", StringComparison.Ordinal) && file.Count('/') > 2;
 
-    /// <summary>Types that moved from another project keep its namespace, which the project file names.</summary>
+    /// <summary>A project file may name another root than the project's name.</summary>
     private static string? RootOf(string project) =>
         Repository.Lines(project).Select(static line => Root().Match(line)).FirstOrDefault(static match => match.Success)?.Groups[1].Value;
 

@@ -5,8 +5,8 @@ namespace RocketAspire.CodeRules.Tests;
 /// <summary>One name has one meaning in all products.</summary>
 public sealed partial class NameTests
 {
-    /// <summary>Each project's log texts, and a released pair that users know by these names.</summary>
-    private static readonly string[] Shared = ["Log", "MessageQueue"];
+    /// <summary>Each project has this class for its log texts.</summary>
+    private const string Shared = "Log";
 
     [Fact]
     public void A_type_name_stands_for_one_type()
@@ -17,7 +17,7 @@ public sealed partial class NameTests
             // A request's processor is named after it in each program that answers it. Parts of a type lie in one project.
             .Where(static type => type.Name.Length > 0 && !type.Name.EndsWith("Processor", StringComparison.Ordinal))
             .GroupBy(static type => type.Name, type => type.File, StringComparer.Ordinal)
-            .Where(static type => type.Select(static file => file.Split('/')[1]).Distinct().Count() > 1 && !Shared.Contains(type.Key))
+            .Where(static type => type.Select(static file => file.Split('/')[1]).Distinct().Count() > 1 && type.Key != Shared)
             .Select(static type => $"{type.Key} is declared in {string.Join(" and ", type)}")
             .ToList();
 

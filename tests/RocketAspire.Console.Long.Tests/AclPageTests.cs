@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Playwright;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
@@ -11,8 +11,6 @@ public sealed class AclPageTests
 {
     private static readonly AclCredentials Owner = new("cluster-owner", "owner's own secret");
     private static readonly AclCredentials User = new("plain-user", "user's own secret");
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task With_a_wrong_secret_the_pages_name_the_account_and_not_the_secret()
@@ -44,9 +42,7 @@ public sealed class AclPageTests
         await File.WriteAllTextAsync(home["tools.yml"], $"accessKey: {Owner.AccessKey}\nsecretKey: {Owner.SecretKey}\n", Ct);
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, "--account", home["tools.yml"]);
 
-        await Eventually.TrueAsync("the broker is up for its owner", async () =>
-            (await console.Http.GetStringAsync("/", Ct)).Contains("data-health=\"Up\"", StringComparison.Ordinal)
-        );
+        await console.ShowsAsync("/", "data-health=\"Up\"");
         foreach (var path in (string[])["/", "/acl", "/ops", $"/?node={cluster.Address()}"])
         {
             var page = WebUtility.HtmlDecode(await console.Http.GetStringAsync(path, Ct));

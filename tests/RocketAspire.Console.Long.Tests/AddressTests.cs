@@ -10,7 +10,6 @@ public sealed class AddressTests
     [Fact]
     public async Task Filters_and_tabs_survive_a_reload_and_the_way_back()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -49,7 +48,6 @@ public sealed class AddressTests
     [Fact]
     public async Task A_link_to_a_later_page_of_messages_shows_that_page()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);

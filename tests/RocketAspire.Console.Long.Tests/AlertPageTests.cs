@@ -5,23 +5,19 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>The Alerts page while it stays open, and with two operators.</summary>
-public sealed class AlertPageTests
+public sealed class AlertPageTests : TemporaryFolderCase
 {
     private const string Backlog = "Messages in backlog of a group";
     private const string Minutes = "Minutes that a group is behind";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_open_page_follows_a_cluster_that_stops_and_a_new_target_hears_of_it()
     {
-        SharedBrowser.SkipWithoutChromium();
-        using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["settings.json"], """{ "alerts": { "rules": { "afterSeconds": 0, "diskPercent": 0 } } }""", Ct);
+        await File.WriteAllTextAsync(Folder["settings.json"], """{ "alerts": { "rules": { "afterSeconds": 0, "diskPercent": 0 } } }""", Ct);
         await using var cluster = await EmbeddedCluster.StartAsync();
         await using var receiver = await LocalReceiver.StartAsync();
         await using var console =
-            await ConsoleProcess.StartAsync(cluster.NameServers, "--poll", "0.5", "--settings", folder["settings.json"]);
+            await ConsoleProcess.StartAsync(cluster.NameServers, "--poll", "0.5", "--settings", Folder["settings.json"]);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;
         await browser.OpenAsync("/alerts");
@@ -48,11 +44,9 @@ public sealed class AlertPageTests
     [Fact]
     public async Task Forms_keep_their_input_after_an_error_and_the_change_of_another_operator()
     {
-        SharedBrowser.SkipWithoutChromium();
-        using var folder = new TemporaryFolder();
         await using var cluster = await EmbeddedCluster.StartAsync();
         await using var console =
-            await ConsoleProcess.StartAsync(cluster.NameServers, "--poll", "0.5", "--settings", folder["settings.json"]);
+            await ConsoleProcess.StartAsync(cluster.NameServers, "--poll", "0.5", "--settings", Folder["settings.json"]);
         await using var browser = await BrowserSession.StartAsync(console);
         var (page, other) = (browser.Page, await browser.NewPageAsync());
         await browser.OpenAsync("/alerts");
@@ -79,7 +73,7 @@ public sealed class AlertPageTests
         await Assertions.Expect(other.Locator(".mud-dialog p[role=alert]")).ToContainTextAsync("name: brokr-b");
         await BrowserSession.ScreenshotAsync(other, "mute-wrong", fullPage: false);
 
-        await File.AppendAllTextAsync(folder["settings.json"], "}", Ct);
+        await File.AppendAllTextAsync(Folder["settings.json"], "}", Ct);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add target" }).ClickAsync();
         await page.Locator("#target-name").FillAsync("on call");
         await page.Locator("#target-url").FillAsync(console.Url.ToString());

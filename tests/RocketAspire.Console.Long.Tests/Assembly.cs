@@ -1,1 +1,3 @@
+global using static RocketAspire.TestSupport.TestToken;
+
 [assembly: AssemblyFixture(typeof(RocketAspire.TestSupport.Consoles.SharedBrowser))]

@@ -9,8 +9,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The audit log as a file and as a page.</summary>
 public sealed class AuditPageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_change_is_recorded_with_its_old_and_new_value_and_shown_by_the_next_console()
     {

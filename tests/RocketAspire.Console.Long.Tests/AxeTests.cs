@@ -30,8 +30,6 @@ public sealed class AxeTests
         "/not-there",
     ];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(1280, "light", "en")]
     [InlineData(390, "dark", "zh")]

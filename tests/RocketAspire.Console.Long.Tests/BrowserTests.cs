@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
@@ -27,7 +27,6 @@ public sealed class BrowserTests
     [Fact]
     public async Task Each_page_renders_without_errors_wide_and_narrow_in_both_languages()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -57,7 +56,6 @@ public sealed class BrowserTests
     [Fact]
     public async Task The_keyboard_alone_fills_a_dialog_and_closes_a_drawer()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -88,11 +86,9 @@ public sealed class BrowserTests
     [Fact]
     public async Task A_topic_whose_queues_are_changed_keeps_its_kind()
     {
-        SharedBrowser.SkipWithoutChromium();
-        var ct = TestContext.Current.CancellationToken;
         await using var data = await SampleData.StartAsync();
         var topic = new TopicConfig { TopicName = "chats", Attributes = new(StringComparer.Ordinal) { ["message.type"] = "LITE" } };
-        await data.Cluster.Admin.Topics.CreateOrUpdateAsync(topic, cancellationToken: ct);
+        await data.Cluster.Admin.Topics.CreateOrUpdateAsync(topic, cancellationToken: Ct);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
         await BrowserSession.OpenAsync(browser.Page, "/topics/chats");
@@ -102,7 +98,7 @@ public sealed class BrowserTests
         TopicConfig? changed = null;
         await Eventually.TrueAsync("the new number of queues", async () =>
         {
-            changed = (await data.Cluster.Admin.Topics.ListAsync(ct)).Single(static one => one.Name == "chats").Configs["broker-a"];
+            changed = (await data.Cluster.Admin.Topics.ListAsync(Ct)).Single(static one => one.Name == "chats").Configs["broker-a"];
             return changed.ReadQueueNums == 20;
         });
         Assert.Equal("LITE", changed!.Attributes!["message.type"]);
@@ -111,7 +107,6 @@ public sealed class BrowserTests
     [Fact]
     public async Task The_picture_changes_by_itself_when_a_master_dies_and_comes_back()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);

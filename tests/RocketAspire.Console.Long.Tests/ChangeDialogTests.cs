@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 using static Microsoft.Playwright.Assertions;
@@ -9,8 +9,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The dialog of a change, while the cluster moves on under it.</summary>
 public sealed class ChangeDialogTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Two_operators_change_one_user_and_both_changes_stay()
     {

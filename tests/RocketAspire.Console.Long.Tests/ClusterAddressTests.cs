@@ -1,5 +1,5 @@
 using System.Net;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
@@ -8,8 +8,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Several clusters in one console.</summary>
 public sealed class ClusterAddressTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_address_names_its_cluster_and_without_a_name_it_is_the_first()
     {
@@ -25,10 +23,8 @@ public sealed class ClusterAddressTests
             first.NameServers, "--settings", folder["settings.json"], "--poll", "0.5");
         using var visitor = new Visitor(console.Url);
 
-        await Eventually.TrueAsync("the topics of both clusters", async () =>
-            (await visitor.TextAsync("/topics")).Contains("first-topic", StringComparison.Ordinal)
-            && (await visitor.TextAsync("/clusters/second/topics")).Contains("second-topic", StringComparison.Ordinal)
-        );
+        await console.ShowsAsync("/topics", "first-topic");
+        await console.ShowsAsync("/clusters/second/topics", "second-topic");
         Assert.DoesNotContain("second-topic", await visitor.TextAsync("/topics"), StringComparison.Ordinal);
         Assert.DoesNotContain("first-topic", await visitor.TextAsync("/clusters/second/topics"), StringComparison.Ordinal);
         Assert.Contains("<base href=\"/clusters/second/\"", await visitor.TextAsync("/clusters/second/topics"), StringComparison.Ordinal);

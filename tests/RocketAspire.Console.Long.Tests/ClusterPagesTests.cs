@@ -5,16 +5,14 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>The pages of clusters and alerts in Debian's Chromium. Screenshots are left in artifacts/console.</summary>
-public sealed class ClusterPagesTests
+public sealed class ClusterPagesTests : TemporaryFolderCase
 {
     [Fact]
     public async Task An_added_cluster_is_chosen_and_all_links_stay_in_it()
     {
-        SharedBrowser.SkipWithoutChromium();
-        using var folder = new TemporaryFolder();
         await using var data = await SampleData.StartAsync();
         await using var other = await EmbeddedCluster.StartAsync("broker-x");
-        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--settings", folder["settings.json"]);
+        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--settings", Folder["settings.json"]);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;
         await browser.OpenAsync("/clusters");
@@ -25,9 +23,9 @@ public sealed class ClusterPagesTests
         await Assertions.Expect(page.Locator("#cluster option")).ToHaveTextAsync(["default", "other"]);
 
         // The page adds only a cluster that answers.
-        await File.WriteAllTextAsync(folder["settings.json"], $$"""
+        await File.WriteAllTextAsync(Folder["settings.json"], $$"""
             { "clusters": [{ "name": "other", "namesrv": "{{other.NameServers}}" }, { "name": "down", "namesrv": "127.0.0.1:1" }] }
-            """, TestContext.Current.CancellationToken);
+            """, Ct);
         await Assertions.Expect(page.Locator("#clusters tbody tr", new() { HasText = "127.0.0.1:1" }).Last).ToContainTextAsync("no answer");
         await page.Locator("#clusters a", new() { HasText = "other" }).ClickAsync();
         await BrowserSession.WaitUntilConnectedAsync(page);
@@ -50,11 +48,9 @@ public sealed class ClusterPagesTests
     [Fact]
     public async Task A_target_is_added_tested_and_told_of_a_lost_broker()
     {
-        SharedBrowser.SkipWithoutChromium();
-        using var folder = new TemporaryFolder();
         await using var data = await SampleData.StartAsync();
         await using var receiver = await LocalReceiver.StartAsync();
-        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--settings", folder["settings.json"]);
+        await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--settings", Folder["settings.json"]);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;
         await browser.OpenAsync("/alerts");
@@ -69,7 +65,7 @@ public sealed class ClusterPagesTests
         await page.GetByLabel("Seconds until it is reported").FillAsync("0");
         await page.Locator("#rules-save").ClickAsync();
         await Eventually.TrueAsync(
-            "a saved rule", () => LiveFile.Text(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
+            "a saved rule", () => LiveFile.Text(Folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
 
         receiver.Status = 500;
         await data.Cluster.StopBrokerAsync("broker-b");
@@ -82,7 +78,7 @@ public sealed class ClusterPagesTests
         await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("Muted");
         await browser.OpenAsync("/audit");
         await Assertions.Expect(page.Locator("main")).ToContainTextAsync("Alerts muted");
-        File.AppendAllText(folder["settings.json"], "}");
+        File.AppendAllText(Folder["settings.json"], "}");
         await Assertions.Expect(page.Locator("#settings-wrong")).ToContainTextAsync("text follows the last }");
         await browser.CheckLooksAsync([("alerts", "/alerts", "#problems tbody tr")]);
         await browser.OpenAsync("/alerts");

@@ -12,7 +12,6 @@ public sealed class ConnectionPageTests
     [Fact]
     public async Task A_corrected_name_server_reaches_all_open_pages_and_outlives_the_console()
     {
-        SharedBrowser.SkipWithoutChromium();
         using var data = new TemporaryFolder();
         await using var cluster = await EmbeddedCluster.StartAsync();
         await cluster.TopicAsync(topic: "orders");
@@ -43,7 +42,6 @@ public sealed class ConnectionPageTests
     [Fact]
     public async Task The_form_warns_beforehand_and_keeps_a_refused_input_and_pages_leave_a_removed_cluster()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var staging = await EmbeddedCluster.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(Down);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -80,7 +78,6 @@ public sealed class ConnectionPageTests
     [Fact]
     public async Task An_open_page_follows_the_colours_of_the_system_and_the_chosen_language()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var console = await ConsoleProcess.StartAsync(Down);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = browser.Page;

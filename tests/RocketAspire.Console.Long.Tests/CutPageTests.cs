@@ -7,8 +7,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>A page says when its list is cut.</summary>
 public sealed class CutPageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Pages_say_that_messages_may_be_missing_only_at_their_limit()
     {
@@ -23,13 +21,10 @@ public sealed class CutPageTests
 
         foreach (var page in (string[])[$"/messages?topic={topic}&key=", "/search?q=", $"/messages/trace?topic={topic}&id="])
         {
-            await ShowsAsync(page + "many", "may be missing");
+            await console.ShowsAsync(page + "many", "may be missing");
             Assert.DoesNotContain("may be missing", await console.Http.GetStringAsync(page + "one7", Ct));
         }
 
-        await ShowsAsync("/messages/waiting?kind=timed", "In all: 301");
-
-        Task ShowsAsync(string page, string text) =>
-            Eventually.TrueAsync($"'{text}' on {page}", async () => (await console.Http.GetStringAsync(page, Ct)).Contains(text));
+        await console.ShowsAsync("/messages/waiting?kind=timed", "In all: 301");
     }
 }

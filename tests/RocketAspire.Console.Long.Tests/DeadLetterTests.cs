@@ -12,12 +12,9 @@ public sealed class DeadLetterTests
 {
     private const string Group = "billing";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Dead_letters_are_listed_and_exported()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         await data.BuryAsync(Group, 30);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
@@ -43,7 +40,6 @@ public sealed class DeadLetterTests
     [Fact]
     public async Task Scripts_in_names_and_bodies_are_shown_as_text_on_the_pages_of_messages()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         var sent = await data.Producer.SendAsync(
             new RocketMQMessage(MessagesData.Topic, Encoding.UTF8.GetBytes(MessagesData.Script))

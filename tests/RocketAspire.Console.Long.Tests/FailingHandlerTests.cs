@@ -1,4 +1,3 @@
-using System.Net;
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Testing;
@@ -12,8 +11,6 @@ public sealed class FailingHandlerTests
 {
     private const string Good = "good";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_group_whose_message_waits_for_a_retry_has_not_consumed_all_messages()
     {
@@ -23,7 +20,7 @@ public sealed class FailingHandlerTests
         await server.AdvanceAsync(TimeSpan.FromSeconds(10), Ct);
         await using var console = await ConsoleProcess.StartAsync(server.ConnectionString, "--poll", "0.5");
 
-        var page = await ShowsAsync(console, "/consumers/billing", "keeps up, but some messages have failed and wait for a retry:");
+        var page = await console.ShowsAsync("/consumers/billing", "keeps up, but some messages have failed and wait for a retry:");
 
         Assert.DoesNotContain("the group has consumed all messages", page, StringComparison.Ordinal);
     }
@@ -40,16 +37,16 @@ public sealed class FailingHandlerTests
         var count = new DeadLetterCount("billing");
         Assert.Equal(3, await count.ReadAsync(call));
         await using var console = await ConsoleProcess.StartAsync(server.ConnectionString);
-        var group = await ShowsAsync(console, "/consumers/billing", "messages have become dead letters");
+        var group = await console.ShowsAsync("/consumers/billing", "messages have become dead letters");
         Assert.DoesNotContain("Why does this group lag?", group, StringComparison.Ordinal);
 
         await MessageOps.ResendAsync(call, new(letters[1].Record), null).ApplyAsync();
 
         await Eventually.TrueAsync("the count without the resent letter", async () => await count.ReadAsync(call) == 2);
-        var page = await ShowsAsync(console, "/messages/dead?group=billing", "badge good\" title");
+        var page = await console.ShowsAsync("/messages/dead?group=billing", "badge good\" title");
         Assert.Equal(2, page.Split("badge good\" title").Length);
         Assert.Contains("InvalidOperationException: no stock", page, StringComparison.Ordinal);
-        await ShowsAsync(console, "/topics/Orders", @"two\u202E");
+        await console.ShowsAsync("/topics/Orders", @"two\u202E");
     }
 
     private static async Task<RocketMQConsumer> FailAsync(RocketMQTestServer server, int maxRetries, params string[] keys)
@@ -68,16 +65,5 @@ public sealed class FailingHandlerTests
 
         static ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken token) =>
             message.Keys.Contains(Good) ? new(ConsumeResult.Success) : throw new InvalidOperationException("no stock");
-    }
-
-    private static async Task<string> ShowsAsync(ConsoleProcess console, string path, string text)
-    {
-        var page = "";
-        await Eventually.TrueAsync($"{text} on {path}", async () =>
-        {
-            page = WebUtility.HtmlDecode(await console.Http.GetStringAsync(new Uri(path, UriKind.Relative), Ct));
-            return page.Contains(text, StringComparison.Ordinal);
-        });
-        return page;
     }
 }

@@ -1,7 +1,5 @@
-using System.Net;
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Long.Tests;
@@ -9,8 +7,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The search in everything.</summary>
 public sealed class FindingTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Keys_ids_names_and_clients_are_found_without_a_topic()
     {
@@ -31,13 +27,6 @@ public sealed class FindingTests
         Assert.Equal("/search?q=order-7", answer.RequestMessage!.RequestUri!.PathAndQuery);
     }
 
-    private static async Task ShowsAsync(ConsoleProcess console, string text, params string[] expected)
-    {
-        var page = "";
-        await Eventually.TrueAsync($"{text} finds {string.Join(", ", expected)}", async () =>
-        {
-            page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/search?q=" + Uri.EscapeDataString(text), Ct));
-            return expected.All(one => page.Contains(one, StringComparison.Ordinal));
-        });
-    }
+    private static Task ShowsAsync(ConsoleProcess console, string text, params string[] expected) =>
+        console.ShowsAsync("/search?q=" + Uri.EscapeDataString(text), expected);
 }

@@ -11,7 +11,6 @@ public sealed class FirstMessageTests
     [Fact]
     public async Task One_click_in_an_empty_cluster_sends_a_message_and_shows_it_and_then_the_offer_is_gone()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -20,7 +19,7 @@ public sealed class FirstMessageTests
         await Assertions.Expect(page.Locator("#first-message")).ToContainTextAsync(cluster.NameServers);
         foreach (var path in (string[])["/topics", "/consumers", "/producers", "/messages", "/dashboard"])
         {
-            var html = await console.Http.GetStringAsync(path, TestContext.Current.CancellationToken);
+            var html = await console.Http.GetStringAsync(path, Ct);
             Assert.Contains("id=\"send-first\"", html, StringComparison.Ordinal);
         }
 

@@ -10,7 +10,6 @@ public sealed class FirstMomentTests
     [Fact]
     public async Task Clicks_and_input_before_the_connection_are_repeated_after_it()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await SampleData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
@@ -42,7 +41,6 @@ public sealed class FirstMomentTests
     [Fact]
     public async Task Colours_follow_the_system_until_the_user_chooses_others()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1");
         var browser = await SharedBrowser.GetAsync();
         await using var context = await browser.NewContextAsync(

@@ -1,4 +1,3 @@
-using System.Net;
 using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -8,8 +7,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Why a consumer group lags.</summary>
 public sealed class LagPageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_page_of_a_group_shows_who_holds_each_queue_and_why_the_group_lags()
     {
@@ -30,13 +27,8 @@ public sealed class LagPageTests
         );
         await Eventually.TrueAsync("the handler hangs", () => Volatile.Read(ref waiting) > 0);
 
-        var page = "";
-        await Eventually.TrueAsync("the page shows the holder and a cause", async () =>
-        {
-            page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/consumers/hanging", Ct));
-            return page.Contains("id=\"lag-cause\"", StringComparison.Ordinal)
-                && page.Contains("the group consumes messages soon after they arrive", StringComparison.Ordinal);
-        });
+        var page = await console.ShowsAsync(
+            "/consumers/hanging", "id=\"lag-cause\"", "the group consumes messages soon after they arrive");
         var holder = (await data.Cluster.Admin.Groups.GetConnectionsAsync("hanging", Ct))!.Connections.Single().ClientId;
         Assert.Contains(holder, page, StringComparison.Ordinal);
         Assert.Contains("The first message that the group has not consumed", page, StringComparison.Ordinal);

@@ -12,8 +12,6 @@ public sealed partial class ListFiguresTests
 {
     private const string Shipping = "{cluster=\"default\",group=\"shipping\",topic=\"orders\"}";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Groups_in_trouble_come_first_with_their_reasons_and_topics_show_their_figures()
     {

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -12,7 +12,6 @@ public sealed class ListPagesTests
     [Fact]
     public async Task Lists_fit_a_phone_and_dialogs_name_their_cluster()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         await TroubleData.AddToAsync(data);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--poll", "0.5");
@@ -54,11 +53,10 @@ public sealed class ListPagesTests
     [Fact]
     public async Task The_overview_shows_the_controllers_and_the_master_that_they_chose()
     {
-        SharedBrowser.SkipWithoutChromium();
         using var folder = new TemporaryFolder();
         var plan = ClusterPlan.Named("controller", "Controlled")! with { Settings = TestPlans.Of([]).Settings };
         await using var cluster = new InProcessCluster(PlacedCluster.InFreeBlock(plan, folder.Path), new());
-        await cluster.StartAsync(Eventually.Limit, TestContext.Current.CancellationToken);
+        await cluster.StartAsync(Eventually.Limit, Ct);
         await using var console = await ConsoleProcess.StartAsync(cluster.Topology.NameServerList, "--poll", "0.5");
         await using var browser = await BrowserSession.StartAsync(console);
         await browser.OpenAsync("/");

@@ -10,8 +10,6 @@ public sealed class LoginBrowserTests
 {
     private const string Password = ConsoleUsers.Password;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_login_page_looks_alike_in_both_languages_and_lets_in_and_out()
     {

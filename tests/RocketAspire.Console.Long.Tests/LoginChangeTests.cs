@@ -9,8 +9,6 @@ public sealed class LoginChangeTests
 {
     private const string Password = ConsoleUsers.Password;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_reader_is_offered_no_change_and_a_removed_user_is_out()
     {

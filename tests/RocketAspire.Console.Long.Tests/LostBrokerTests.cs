@@ -7,8 +7,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Alerts of a running console, from the broker to the receiver.</summary>
 public sealed class LostBrokerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_lost_broker_is_reported_once_over_a_restart_and_its_return_too()
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Playwright;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
@@ -9,12 +10,9 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Sending and showing messages, also large ones, and concurrent edits.</summary>
 public sealed class MessageFormTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_large_body_is_sent_to_its_sharding_keys_queue_and_one_over_the_brokers_limit_is_told_before_it_is_sent()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var cluster = await EmbeddedCluster.StartWithAsync("maxMessageSize=400000", "broker-a", "broker-b");
         var topic = await cluster.TopicAsync(queues: 5);
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
@@ -56,7 +54,6 @@ public sealed class MessageFormTests
     [Fact]
     public async Task A_body_of_ten_megabytes_is_shown_in_part_and_downloaded_whole()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var cluster = await EmbeddedCluster.StartWithAsync("maxMessageSize=12000000");
         var topic = await cluster.TopicAsync(queues: 1);
         var body = new byte[10_000_000];
@@ -88,9 +85,28 @@ public sealed class MessageFormTests
     }
 
     [Fact]
+    public async Task A_body_is_shown_in_the_encoding_that_the_user_chooses()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("", "broker-a");
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var body = CodePagesEncodingProvider.Instance.GetEncoding("gbk")!.GetBytes("订单已发货");
+        var sent = await producer.SendAsync(new RocketMQMessage(topic, body), Ct);
+        await cluster.ReadAsync(topic, 1);
+        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
+        await using var browser = await BrowserSession.StartAsync(console);
+
+        await browser.OpenAsync($"/messages?topic={topic}&id={sent.MessageId}");
+        await Assertions.Expect(browser.Page.Locator("pre.hex")).ToContainTextAsync("b6 a9");
+        await browser.Page.Locator("#body-encoding").SelectOptionAsync("GB18030");
+
+        await Assertions.Expect(browser.Page.Locator("pre.body")).ToHaveTextAsync("订单已发货");
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
     public async Task A_message_is_consumed_directly_by_the_client_that_was_chosen()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         await data.ConsumeAsync("billing");
         var sent = await data.SendAsync("order-1");
@@ -112,7 +128,6 @@ public sealed class MessageFormTests
     [Fact]
     public async Task The_later_of_two_concurrent_changes_of_a_topic_shows_the_earlier_one_first()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);

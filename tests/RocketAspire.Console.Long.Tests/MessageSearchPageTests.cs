@@ -14,8 +14,6 @@ public sealed class MessageSearchPageTests : IAsyncLifetime
     private ConsoleProcess _console = null!;
     private BrowserSession? _browser;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private IPage Page => _browser!.Page;
 
     public async ValueTask InitializeAsync()
@@ -129,7 +127,6 @@ public sealed class MessageSearchPageTests : IAsyncLifetime
 
     private async Task OpenAsync(string path)
     {
-        BrowserSession.SkipWithoutChromium();
         _browser ??= await BrowserSession.StartAsync(_console);
         await _browser.OpenAsync(path);
     }

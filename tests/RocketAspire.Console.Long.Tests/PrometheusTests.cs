@@ -13,8 +13,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The metrics for Prometheus.</summary>
 public sealed partial class PrometheusTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Prometheus_reads_brokers_backlog_and_dead_letters()
     {

@@ -11,8 +11,6 @@ public sealed class ProxyLoginTests
     private const string Password = ConsoleUsers.Password;
     private const string Public = "https://rocketmq.example.com";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("rocketmq.example.com")]
     // nginx sends the address of the console unless it is told otherwise.
@@ -20,13 +18,7 @@ public sealed class ProxyLoginTests
     public async Task Users_sign_in_through_a_proxy_with_TLS(string? host)
     {
         using var folder = new TemporaryFolder();
-        await using var console = await ConsoleProcess.StartAsync(
-            "127.0.0.1:1",
-            "--auth",
-            await ConsoleUsers.FileAsync(folder),
-            "--public-url",
-            Public
-        );
+        await using var console = await StartBehindProxyAsync(folder);
         using var browser = new Visitor(console.Url);
         browser.Always("Origin", Public).Always("X-Forwarded-For", "192.0.2.7").Always("X-Forwarded-Proto", "https");
         if (host is not null) browser.Always("Host", host);
@@ -44,13 +36,7 @@ public sealed class ProxyLoginTests
     public async Task Behind_a_proxy_wrong_passwords_count_for_the_address_of_the_browser()
     {
         using var folder = new TemporaryFolder();
-        await using var console = await ConsoleProcess.StartAsync(
-            "127.0.0.1:1",
-            "--auth",
-            await ConsoleUsers.FileAsync(folder),
-            "--public-url",
-            Public
-        );
+        await using var console = await StartBehindProxyAsync(folder);
         using var guesser = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.7");
         using var alice = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.8");
         for (var i = 0; i < LoginThrottle.FreeAttempts; i++)
@@ -104,6 +90,9 @@ public sealed class ProxyLoginTests
             );
         }
     }
+
+    private static async Task<ConsoleProcess> StartBehindProxyAsync(TemporaryFolder folder) =>
+        await ConsoleProcess.StartAsync("127.0.0.1:1", "--auth", await ConsoleUsers.FileAsync(folder), "--public-url", Public);
 
     private static async Task<string> SessionAsync(ConsoleProcess console, string user)
     {

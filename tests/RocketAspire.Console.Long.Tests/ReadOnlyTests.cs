@@ -4,8 +4,6 @@ namespace RocketAspire.Console.Long.Tests;
 
 public sealed class ReadOnlyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_read_only_console_offers_no_change()
     {

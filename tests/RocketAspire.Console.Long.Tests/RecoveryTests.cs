@@ -10,8 +10,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Pages that stay open while the cluster or the console stops and restarts.</summary>
 public sealed class RecoveryTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_page_tells_that_the_cluster_is_gone_and_comes_back_by_itself()
     {

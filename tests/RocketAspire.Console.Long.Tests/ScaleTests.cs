@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
@@ -15,15 +15,12 @@ public sealed class ScaleTests
     private const int Topics = 1000;
     private const int Groups = 500;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_large_cluster_gets_small_pages_and_few_requests_from_a_small_process()
     {
         await using var cluster = await LargeAsync();
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
-        await Eventually.TrueAsync("the list is read", async () =>
-            (await console.Http.GetStringAsync("/topics", Ct)).Contains("scale-0049", StringComparison.Ordinal));
+        await console.ShowsAsync("/topics", "scale-0049");
 
         // The console sends only the visible page of a list.
         foreach (var path in (string[])["/", "/topics", "/consumers", "/dashboard"])

@@ -10,14 +10,13 @@ public sealed class StoppedGroupPageTests
     [Fact]
     public async Task Each_page_names_a_remembered_group_and_offers_to_forget_it()
     {
-        SharedBrowser.SkipWithoutChromium();
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
         using var data = new TemporaryFolder();
         var topic = await cluster.TopicAsync();
         await StoppedGroupTests.SeeAndStopAsync(cluster, data.Path);
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, "--data", data.Path, "--poll", "0.5");
         foreach (var path in (string[])["/dashboard", "/topics", "/topics/" + topic, "/consumers", "/clusters", "/ops", "/alerts"])
-            Assert.Contains("no-master", await console.Http.GetStringAsync(path, TestContext.Current.CancellationToken));
+            Assert.Contains("no-master", await console.Http.GetStringAsync(path, Ct));
         await using var browser = await BrowserSession.StartAsync(console);
         await browser.OpenAsync("/");
         await BrowserSession.ScreenshotAsync(browser.Page, "stopped-group");

@@ -8,12 +8,9 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The page of message traces.</summary>
 public sealed class TracePageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_is_followed_from_its_send_through_a_retry_to_each_group()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         await data.ConsumeAsync("billing", failures: 1);
         await data.ConsumeAsync("audit");
@@ -61,7 +58,6 @@ public sealed class TracePageTests
     [Fact]
     public async Task A_page_shows_that_its_console_restarted_and_repeats_no_action()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         var url = $"http://127.0.0.1:{FreePorts.Next()}";
         var first = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--urls", url);

@@ -8,8 +8,6 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>Clusters with users and policies (ACL 2.0).</summary>
 public sealed class UserPageTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task In_a_browser_a_user_is_made_changed_and_deleted_on_all_brokers()
     {
@@ -48,10 +46,7 @@ public sealed class UserPageTests
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync(AclUserTests.Settings);
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, [.. AclUserTests.Account, "--read-only", "true"]);
-        var page = "";
-        await Eventually.TrueAsync("the users are shown", async () =>
-            (page = await console.Http.GetStringAsync("/acl", Ct)).Contains("id=\"users\"", StringComparison.Ordinal)
-        );
+        var page = await console.ShowsAsync("/acl", "id=\"users\"");
         Assert.Contains("super user", page, StringComparison.Ordinal);
         Assert.DoesNotContain("create-user", page, StringComparison.Ordinal);
         Assert.DoesNotContain("Delete root", page, StringComparison.Ordinal);

@@ -10,12 +10,9 @@ namespace RocketAspire.Console.Long.Tests;
 /// <summary>The page of messages that brokers don't deliver yet.</summary>
 public sealed class WaitingTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Delayed_timed_and_half_messages_are_seen_with_their_topic_and_when_they_come_and_one_given_up_is_asked_about_again()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         var producer = data.Producer;
         for (var i = 0; i < 3; i++)
@@ -83,7 +80,6 @@ public sealed class WaitingTests
     [Fact]
     public async Task A_phone_shows_due_times_and_problems_without_scrolling_sideways()
     {
-        BrowserSession.SkipWithoutChromium();
         await using var data = await MessagesData.StartAsync();
         for (var i = 0; i < 8; i++)
             await data.Producer.SendAsync(new RocketMQMessage(MessagesData.Topic, "later"u8.ToArray()) { DelayLevel = 18 }, Ct);

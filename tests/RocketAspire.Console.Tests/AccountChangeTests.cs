@@ -1,8 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -17,8 +16,6 @@ public sealed class AccountChangeTests : IDisposable
     private static readonly AclAccountInfo Shop = new("the-shop") { TopicPerms = ["orders=PUB"], GroupPerms = ["billing=SUB"] };
 
     private readonly TemporaryFolder _home = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public void Dispose() => _home.Dispose();
 

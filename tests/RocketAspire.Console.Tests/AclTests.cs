@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Console.Tests;
 

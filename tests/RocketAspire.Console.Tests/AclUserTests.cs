@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -16,8 +15,6 @@ public sealed class AclUserTests
         """;
 
     internal static readonly string[] Account = ["--access-key", "root", "--secret-key", "roots-own-secret"];
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_edit_removes_a_permission_on_the_running_brokers_although_a_group_is_missing()

@@ -31,8 +31,6 @@ public sealed class AlertSenderTests
 
     private readonly AlertSender _sender = new(new ManualTimeProvider(Noon), NullLogger<AlertSender>.Instance);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private static AlertMessage Message => AlertMessage.Of([new ProblemReport("default", Backlog, Noon, null)], Rules, Links);
 
     [Fact]
@@ -188,7 +186,6 @@ public sealed class AlertSenderTests
         (receiver.ContentType, receiver.Answer) = ($"application/json; charset={charset}", new string('x', 200_000));
         Assert.Null(await _sender.SendAsync(Target(AlertTargetKind.Webhook, receiver.Url), Message, Ct));
 
-        if (charset == "GBK") receiver.Encoding = CodePagesEncodingProvider.Instance.GetEncoding(936)!;
         receiver.Answer = """{"errcode":"310000","errmsg":"签名不匹配"}""";
         var robot = Target(AlertTargetKind.DingTalk, receiver.Url);
         Assert.Equal("310000 签名不匹配",

@@ -14,8 +14,6 @@ public sealed class AlertTests
 
     private static readonly AlertLinks Links = new("http://127.0.0.1:8082");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_target_that_does_not_answer_gets_all_it_missed_in_one_message()
     {

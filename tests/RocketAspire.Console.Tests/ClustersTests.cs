@@ -10,8 +10,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>Several clusters in one console.</summary>
 public sealed partial class ClustersTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Clusters_come_and_go_with_the_settings_while_others_keep_their_state()
     {

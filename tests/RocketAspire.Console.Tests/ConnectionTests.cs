@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Console.Alerts;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Settings;
@@ -213,13 +214,13 @@ public sealed class ConnectionTests
         await wrong.StopBrokerAsync("broker-x");
         await Eventually.TrueAsync("the loss of broker-x", async () =>
         {
-            await watch.LookAsync(TestContext.Current.CancellationToken);
+            await watch.LookAsync(Ct);
             return watch.Problems.Count > 0;
         });
 
         await console.PointAsync(Default, right.NameServers);
         await console.PolledAsync();
-        await watch.LookAsync(TestContext.Current.CancellationToken);
+        await watch.LookAsync(Ct);
 
         Assert.Empty(watch.Problems);
     }
@@ -227,7 +228,7 @@ public sealed class ConnectionTests
     [Fact]
     public async Task One_broker_that_refuses_fails_the_test()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         await using var console = await ListedClusters.StartAsync("--namesrv", Down);
         server.Brokers[1].Requests.Refuse(ResponseCode.NoPermission, null, RequestCode.GetBrokerConfig);
 
@@ -238,7 +239,7 @@ public sealed class ConnectionTests
 
     private static async Task<EmbeddedBroker> StartBrokerAsync(string cluster, string nameServer, string store)
     {
-        var (port, ct) = (FreePorts.Next(), TestContext.Current.CancellationToken);
+        var (port, ct) = (FreePorts.Next(), Ct);
         var options = new BrokerOptions
         {
             ClusterName = cluster,

@@ -7,7 +7,6 @@ using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -19,7 +18,7 @@ internal sealed class ConsoleServices : IAsyncDisposable
     private readonly ResentMessages _resent = new(TimeProvider.System);
     private readonly ConsoleCluster _cluster;
 
-    private ConsoleServices(ConsoleOptions options)
+    public ConsoleServices(ConsoleOptions options)
     {
         _cluster = new ConsoleCluster(ConsoleOptions.FirstCluster, options, TimeProvider.System, NullLoggerFactory.Instance);
         Audit = new AuditLog(options, TimeProvider.System, NullLogger<AuditLog>.Instance);

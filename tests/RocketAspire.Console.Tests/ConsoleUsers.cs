@@ -26,7 +26,7 @@ internal static class ConsoleUsers
             UserList.Line(Create("alice", UserRole.Admin, Password)),
             UserList.Line(Create("bob", UserRole.Reader, Password)),
         ];
-        await File.WriteAllLinesAsync(folder["users"], lines, TestContext.Current.CancellationToken);
+        await File.WriteAllLinesAsync(folder["users"], lines, Ct);
         return folder["users"];
     }
 }

@@ -8,8 +8,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>Changes of consumer groups.</summary>
 public sealed class GroupChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("0", false, 0)]
     [InlineData("", false, null)]

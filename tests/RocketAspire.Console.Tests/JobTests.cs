@@ -6,21 +6,16 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The audit log tells how each job has ended.</summary>
-public sealed class JobTests : IDisposable
+public sealed class JobTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly ConsoleOptions _options;
     private readonly AuditLog _audit;
 
     public JobTests()
     {
-        _options = new() { NameServers = ["127.0.0.1:1"], DataFolder = _folder["data"] };
+        _options = new() { NameServers = ["127.0.0.1:1"], DataFolder = Folder["data"] };
         _audit = new(_options, TimeProvider.System, NullLogger<AuditLog>.Instance);
     }
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_cancelled_job_is_recorded_with_its_count()
@@ -54,7 +49,7 @@ public sealed class JobTests : IDisposable
         await NewList().StartAsync(Ct);
 
         Assert.Empty(_audit.Entries);
-        Assert.Single(Directory.GetFiles(_folder["data"], "job-*"));
+        Assert.Single(Directory.GetFiles(Folder["data"], "job-*"));
         await jobs.StopAsync(Ct);
     }
 

@@ -3,7 +3,6 @@ using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Console.Tests;
 
@@ -12,8 +11,6 @@ public sealed class LagTests
 {
     private static readonly DateTimeOffset Now = new(2026, 1, 31, 12, 0, 0, TimeSpan.Zero);
     private static readonly ConsumerConnections Connected = new() { Connections = [new("a", "127.0.0.1:5", "JAVA", 409)] };
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public void The_first_cause_that_explains_the_others_is_named()
@@ -268,10 +265,11 @@ public sealed class LagTests
         Assert.Equal([KeyValuePair.Create("a", (string?)"x"), KeyValuePair.Create("b", (string?)"y")], difference.ByClient);
     }
 
-    private static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader)
+    internal static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader, double? deliveries = null)
     {
         var source = new LagSource(new Dictionary<string, string> { ["broker-a"] = cluster.Address() }, [], [], null);
-        reader.Observe(await cluster.Admin.Groups.GetProgressAsync(reader.Group, null, Ct));
+        var progress = await cluster.Admin.Groups.GetProgressAsync(reader.Group, null, Ct);
+        reader.Observe(progress with { ConsumeTps = deliveries ?? progress.ConsumeTps });
         await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
         return reader.Explain(source);
     }
@@ -280,7 +278,7 @@ public sealed class LagTests
         new() { At = Now, Clients = Connected, Queues = queues, Members = [new("a", new() { Queues = [new(queues[0].Queue, new())] })] };
 
     private static QueueLag Queue(long stored, long consumed, string? holder, int id = 0) =>
-        new(new WireQueue("orders", "broker-a", id), new(stored, consumed, Now.AddMinutes(-9).ToUnixTimeMilliseconds()))
+        new(new MessageQueue("orders", "broker-a", id), new(stored, consumed, Now.AddMinutes(-9).ToUnixTimeMilliseconds()))
         {
             WaitsSince = Now.AddMinutes(-9),
             Holders = holder is null ? [] : [holder],

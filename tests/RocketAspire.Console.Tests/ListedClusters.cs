@@ -41,7 +41,7 @@ internal sealed class ListedClusters : IAsyncDisposable
         var args = ConsoleSwitches.Read(["--data", "off", "--poll", "0.2", .. switches], out _);
         var options = ConsoleOptions.Read(new ConfigurationBuilder().AddCommandLine(args).Build(), out var problem);
         var console = new ListedClusters(options ?? throw new ArgumentException(problem));
-        await console.List.StartAsync(TestContext.Current.CancellationToken);
+        await console.List.StartAsync(Ct);
         return console;
     }
 

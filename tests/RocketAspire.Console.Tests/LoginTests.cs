@@ -11,8 +11,6 @@ public sealed class LoginTests(SharedConsole shared)
 {
     private const string Password = ConsoleUsers.Password;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Without_a_session_only_the_login_is_readable()
     {

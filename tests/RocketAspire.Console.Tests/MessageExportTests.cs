@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Console.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
@@ -11,8 +12,6 @@ namespace RocketAspire.Console.Tests;
 
 public sealed class MessageExportTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("plain", "\"plain\"")]
     [InlineData("with \"quotes\", commas\r\nand lines", "\"with \"\"quotes\"\", commas\r\nand lines\"")]

@@ -16,8 +16,6 @@ public sealed class MessageIndexTests : IAsyncLifetime
     private MessagesData _data = null!;
     private ConsoleServices _console = null!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private OperationContext Call => _console.Gateway.Context;
 
     public async ValueTask InitializeAsync()

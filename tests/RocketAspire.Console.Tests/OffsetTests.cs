@@ -3,7 +3,6 @@ using RocketAspire.Console.Changes;
 using RocketAspire.Operations;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Console.Tests;
 
@@ -12,12 +11,10 @@ public sealed class OffsetTests
 {
     private const string Topic = SampleData.Topic;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Offsets_are_read_as_they_were_written()
     {
-        KeyValuePair<WireQueue, long>[] offsets = [new(new(Topic, "broker-a", 0), 15), new(new(Topic, "a:b=c", 12), 0)];
+        KeyValuePair<MessageQueue, long>[] offsets = [new(new(Topic, "broker-a", 0), 15), new(new(Topic, "a:b=c", 12), 0)];
 
         var text = OffsetText.Write(offsets);
 

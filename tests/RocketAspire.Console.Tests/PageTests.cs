@@ -9,8 +9,6 @@ namespace RocketAspire.Console.Tests;
 [Collection<OnSharedConsole>]
 public sealed class PageTests(SharedConsole shared)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private SampleData Data => shared.Data;
 
     private string MessagePage => $"/messages?topic={SampleData.Topic}&id={Data.MessageId}";

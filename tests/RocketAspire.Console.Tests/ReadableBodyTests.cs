@@ -1,5 +1,7 @@
 using System.IO.Compression;
+using System.Net;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Console.Messages;
 
 namespace RocketAspire.Console.Tests;
@@ -10,14 +12,18 @@ public sealed class ReadableBodyTests
     private const int Max = 1000;
 
     [Fact]
-    public void Text_in_common_encodings_is_readable()
+    public void Only_UTF8_is_text_until_the_user_chooses_an_encoding()
     {
-        const string chinese = "订单已发货，请注意查收。order 7";
         Assert.Equal((Json, ""), Read(Encoding.UTF8.GetBytes(Json)));
-        Assert.Equal((chinese, "GB18030"), Read(CodePagesEncodingProvider.Instance.GetEncoding(54936)!.GetBytes(chinese)));
-        Assert.Equal((Json, "UTF-16"), Read(Encoding.Unicode.GetBytes(Json)));
-        Assert.Equal((Json, "UTF-16"), Read([.. Encoding.BigEndianUnicode.Preamble, .. Encoding.BigEndianUnicode.GetBytes(Json)]));
-        Assert.Equal(("Café très élégant", "Latin-1"), Read(Encoding.Latin1.GetBytes("Café très élégant")));
+        var host = new IPEndPoint(IPAddress.Loopback, 1);
+        foreach (var name in DecodedMessage.Encodings)
+        {
+            var text = name == "Windows-1252" ? "Café très élégant" : Json;
+            var encoding = CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
+            var record = new MessageRecord { Topic = "Orders", BornHost = host, StoreHost = host, Body = Gzip(encoding.GetBytes(text)) };
+            Assert.Null(new DecodedMessage(record).Readable.Text);
+            Assert.Equal(text, new DecodedMessage(record, name).Text);
+        }
     }
 
     [Fact]

@@ -6,13 +6,11 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The sessions of a line end for good when it leaves the file of users.</summary>
-public sealed class RemovedUserTests : IDisposable
+public sealed class RemovedUserTests : TemporaryFolderCase
 {
     private const string Hash = "AQAAAAIAAzRQAAAAEGragmVctUnWsRxdrQYMAO0SoeT30jLnGLoKpo/gcGsGfmizpIANBU6h0/uR5VdzTg==";
     private const string Alice = $"alice:admin:{Hash}\n";
     private const string Bob = $"bob:admin:{Hash}\n";
-
-    private readonly TemporaryFolder _folder = new();
 
     [Theory]
     [InlineData(Bob)]
@@ -60,8 +58,6 @@ public sealed class RemovedUserTests : IDisposable
         Assert.True(users.RequiresLogin);
     }
 
-    public void Dispose() => _folder.Dispose();
-
     private static ClaimsPrincipal SignIn(UserStore users, string name)
     {
         var stamp = users.SessionStampOf(users.Find(name)!);
@@ -73,13 +69,13 @@ public sealed class RemovedUserTests : IDisposable
 
     private UserStore Start(string text)
     {
-        File.WriteAllText(_folder["users"], text);
-        return UserStore.Open(_folder["users"], new ManualTimeProvider(), NullLogger.Instance, _folder["data/removals"]);
+        File.WriteAllText(Folder["users"], text);
+        return UserStore.Open(Folder["users"], new ManualTimeProvider(), NullLogger.Instance, Folder["data/removals"]);
     }
 
     private void Rewrite(UserStore users, string text)
     {
-        File.WriteAllText(_folder["users"], text);
+        File.WriteAllText(Folder["users"], text);
         users.ReadIfChanged();
     }
 }

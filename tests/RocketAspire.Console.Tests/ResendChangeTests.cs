@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Console.Changes;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -9,8 +8,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>A resend of one message tells beforehand when consumers would get it twice.</summary>
 public sealed class ResendChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_delayed_message_that_still_waits_brings_a_warning()
     {

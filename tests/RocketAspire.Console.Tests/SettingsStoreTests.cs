@@ -1,6 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Settings;
+using RocketAspire.Console.Text;
+using RocketAspire.Protocol.Input;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -8,8 +10,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>The settings file, which pages and editors change.</summary>
 public sealed class SettingsStoreTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_change_on_a_page_is_in_the_file_and_a_change_in_the_file_on_the_page()
     {
@@ -37,10 +37,10 @@ public sealed class SettingsStoreTests
     }
 
     [Theory]
-    [InlineData("""{"alerts":{"rules":{"backlogMinute":3}}}""", "line 1: the key 'backlogMinute' is unknown; did you mean backlogMinutes?")]
+    [InlineData("""{"alerts":{"rules":{"backlogMinute":3}}}""", "line 1: the key alerts.rules.backlogMinute is unknown")]
     [InlineData("""{"alerts":{"rules":{"diskPercent":120}}}""", "diskPercent is not from 0 to 100")]
     [InlineData("""{"alerts":{"rules":{"timeZone":"Mars"}}}""", "the time zone 'Mars'")]
-    [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "alerts.targets[0].kind has a wrong value; write one of")]
+    [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "alerts.targets[0].kind has a wrong value")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","url":"hook?key=hidden"}]}}""", "target 'a': its address is not a URL")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"mail","url":"smtp://m","from":"a@b.c"}]}}""", "its receivers")]
     public async Task A_wrong_file_is_reported_in_one_line_without_secrets(string content, string expected)
@@ -66,9 +66,9 @@ public sealed class SettingsStoreTests
     [Theory]
     [InlineData("")]
     [InlineData("null")]
-    [InlineData("""{"clusters":null,"alerts":null}""")]
-    [InlineData("""{"alerts":{"targets":null,"rules":{"timeZone":null,"ignoredGroups":null,"diskPercent":null}}}""")]
-    public async Task Null_counts_as_left_out(string content)
+    [InlineData("// nothing yet")]
+    [InlineData("""{"corrections":null}""")]
+    public async Task A_file_without_settings_gives_the_defaults(string content)
     {
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder["settings.json"], content);
@@ -85,35 +85,55 @@ public sealed class SettingsStoreTests
     {
         using var folder = new TemporaryFolder();
         var path = folder["settings.json"];
+        var encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage);
         File.WriteAllText(path, """
             { /* the team's
                  alerts */
-              "Alerts"： { "rules": { "diskPercent": "70.0", }, "targets": [
+              "Alerts": { "rules": { "diskPercent": "70", }, "targets": [
                 { "name": "old", "url": "http://127.0.0.1:1/" }, // first
                 # 值班人员
-                { "name": "值班", kind: 'WeCom', "url": “http://127.0.0.1:1/#a”, "secret": 123456 },
+                { "name": "\u503c\u73ed", "kind": "WeCom", "url": "http://127.0.0.1:1/#a" },
               ] },
             }
-            """.ReplaceLineEndings("\r\n"), CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage));
+            """.ReplaceLineEndings("\r\n"), encoding);
         await using var store = Open(path);
 
         store.Change(settings => settings with { Alerts = settings.Alerts with { Targets = [settings.Alerts.Targets[1]] } });
 
         await using var other = Open(path);
-        var expected = new AlertTarget { Name = "值班", Kind = AlertTargetKind.WeCom, Url = "http://127.0.0.1:1/#a", Secret = "123456" };
+        var expected = new AlertTarget { Name = "值班", Kind = AlertTargetKind.WeCom, Url = "http://127.0.0.1:1/#a" };
         Assert.Equal((70, expected), (other.Current.Alerts.Rules.DiskPercent, Assert.Single(other.Current.Alerts.Targets)));
-        Assert.Matches(@"^/\* the team's\s+alerts \*/[\s\S]+# 值班人员\s+\{\s+""name""[\s\S]+\}\s+// first\s+$", File.ReadAllText(path));
+        var saved = File.ReadAllText(path, encoding);
+        Assert.Matches(@"^/\* the team's\s+alerts \*/[\s\S]+// 值班人员\s+\{\s+""name""[\s\S]+""wecom""[\s\S]+\}\s+// first\s+$", saved);
     }
 
+    [Fact]
+    public void A_value_that_is_no_UTF8_is_refused_with_its_line()
+    {
+        using var folder = new TemporaryFolder();
+        var gbk = CodePagesEncodingProvider.Instance.GetEncoding(936)!;
+        File.WriteAllText(folder["settings.json"], "/* 告警\n*/ {\"alerts\": {\"targets\": [\n{\"name\": \"a // 值班\"}]}}", gbk);
+
+        var error = Assert.Throws<InvalidDataException>(() => Open(folder["settings.json"])).Message;
+
+        Assert.EndsWith($"line 3: {WrittenText.NotUtf8}", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_zone_may_have_the_name_that_Windows_gives_it() =>
+        Assert.Equal(TimeSpan.FromHours(8), ReaderZone.Find("China Standard Time")?.Convert(DateTimeOffset.UnixEpoch.AddYears(50)).Offset);
+
     [Theory]
-    [InlineData("{\n'clusters': [null]}", "line 2: clusters[0] has a wrong value; write an object in { }")]
-    [InlineData("{'clusters': [],\n'Clusters': []}", "line 2: Clusters is also in line 1; remove one of the two")]
-    [InlineData("{'clusters': []\n'alerts': {}}", "line 2: a comma is missing")]
-    [InlineData("{'clusters': [\n{\n", "line 2: the file ends before the { of line 2 is closed; add }")]
-    [InlineData("{'clusters': [\n{'name': 'a,\n'tls': true}]}", "line 2: a text has no closing quote")]
-    [InlineData("{'clusters': [\n{'secretKey': hidden}]}", "line 2: a value is missing or wrong")]
+    [InlineData("{'clusters': [null]}", "line 1: a list has the entry null")]
+    [InlineData("{\n'alerts': null}", "line 2: alerts has a wrong value")]
+    [InlineData("{'clusters': [],\n'Clusters': []}", "line 2: the key Clusters is repeated")]
+    [InlineData("{'clusters': []\n'alerts': {}}", "line 2: this is no JSON at column 1; check the commas")]
+    [InlineData("{\n'clusters'：[]}", "line 2: this is no JSON at column 11")]
+    [InlineData("/* note {'clusters': []}", "line 1: this is no JSON")]
+    [InlineData("{'clusters': [\n{\n", "line 2: this is no JSON")]
+    [InlineData("{'clusters': [\n{'secretKey': hidden}]}", "line 2: this is no JSON")]
     [InlineData("{'clusters': [\n{'name': 'a'}]}", "line 2: cluster 'a': the connection string names no name server")]
-    [InlineData("{'alerts': {'rules': {\n'afterSeconds': '1m'}}}", "line 2: alerts.rules.afterSeconds has a wrong value; write a whole")]
+    [InlineData("{'alerts': {'rules': {\n'afterSeconds': '1m'}}}", "line 2: alerts.rules.afterSeconds has a wrong value")]
     [InlineData("{'alerts': {'rules': {\n\n'language': 'de'}}}", "line 3: language is neither en nor zh")]
     [InlineData("[]", "line 1: the file has a wrong value")]
     public async Task A_mistake_is_named_and_neither_applied_nor_overwritten(string content, string expected)
@@ -123,6 +143,7 @@ public sealed class SettingsStoreTests
         File.WriteAllText(path, """{"alerts":{"rules":{"backlogMinutes":3}}}""");
         await using var store = Open(path);
 
+        content = content.Replace('\'', '"');
         File.WriteAllText(path, content);
         Assert.Throws<SettingsNotSavedException>(() => store.Change(static settings => settings));
 

@@ -1,10 +1,7 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
-using RocketAspire.Console.Access;
-using RocketAspire.Console.Audit;
 using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
@@ -35,6 +32,7 @@ public sealed partial class SettingsTests
 
     [Theory]
     [InlineData("--namesrv: a value is missing", "--namesrv")]
+    [InlineData("--data: a value is missing", "--data", "--read-only")]
     [InlineData("--namesvr: there is no such switch; did you mean --namesrv?", "--namesvr", "127.0.0.1:9876")]
     [InlineData("--port: there is no such switch; --help names them", "--port", "8083")]
     [InlineData("'127.0.0.1:9876' is no switch; --help names them", "127.0.0.1:9876")]
@@ -45,6 +43,13 @@ public sealed partial class SettingsTests
     }
 
     [Fact]
+    public void The_last_value_counts_and_settings_of_the_host_pass() => Assert.Equal(
+        ["--data=b", "--Logging:LogLevel:Default=None", "--environment=Test", "--trust=", "--tls=false", "--urls=http://a:1"],
+        ConsoleSwitches.Read(
+            "--data a --data=b --Logging:LogLevel:Default=None --environment Test --trust= --tls=false --urls=http://a:1".Split(' '),
+            out _));
+
+    [Fact]
     public void Read_only_needs_no_value()
     {
         var args = ConsoleSwitches.Read(["--read-only", "--namesrv", "127.0.0.1:1", "--tls"], out var problem);
@@ -53,15 +58,6 @@ public sealed partial class SettingsTests
         var options = ConsoleOptions.Read(new ConfigurationBuilder().AddCommandLine(args).Build(), out _);
         Assert.True(options is { ReadOnly: true, Tls: true, VipChannel: false });
         Assert.Equal(["127.0.0.1:1"], options.NameServers);
-    }
-
-    [Fact]
-    public async Task A_wrong_setting_ends_the_program_with_code_2()
-    {
-        var (code, error) = await ConsoleProcess.RunAsync("--urls", "https://example.com:80");
-
-        Assert.Equal(2, code);
-        Assert.Contains("--urls", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -155,37 +151,16 @@ public sealed partial class SettingsTests
     [Fact]
     public async Task A_read_only_console_refuses_each_change_without_a_request_to_the_cluster()
     {
-        var options = new ConsoleOptions { NameServers = ["127.0.0.1:1"], ReadOnly = true };
-        await using var users = UserStore.Open(null, TimeProvider.System, NullLogger.Instance);
-        var gateway = new ClusterGateway(options, NullLoggerFactory.Instance);
-        var history = new RateHistory();
-        using var keeper = new HistoryKeeper(options, history, TimeProvider.System, NullLogger<HistoryKeeper>.Instance);
-        var poller = new ClusterPoller(
-            options,
-            new ClusterReader(gateway, TimeProvider.System),
-            new RateRecorder(gateway, history, keeper),
-            TimeProvider.System,
-            NullLogger<ClusterPoller>.Instance
-        );
-        using var audit = new AuditLog(options, TimeProvider.System, NullLogger<AuditLog>.Instance);
-        var actions = new ClusterActions(
-            options,
-            new CurrentUser(users, new EndedSessions()),
-            gateway,
-            poller,
-            audit,
-            NullLogger<ClusterActions>.Instance
-        );
-        var texts = new Preferences();
+        await using var console = new ConsoleServices(new() { NameServers = ["127.0.0.1:1"], ReadOnly = true });
         PendingChange[] changes =
         [
-            new ClusterTopicChanges(actions, gateway, texts).Delete("a"),
-            new ConsumerGroupChanges(actions, gateway, texts).Create("a", new()),
-            new OffsetChanges(actions, gateway, texts, audit).Reset("a", "b", null),
-            new BrokerChanges(actions, gateway, texts).ResumeWrites("a"),
-            new MessageChanges(actions, gateway, texts).Send(new RocketMQMessage("a", new byte[1]), static _ => { }),
-            new UserChanges(actions, gateway, texts).Delete("a"),
-            new AccountChanges(actions, gateway, texts).SetWhiteAddresses(["*"]),
+            console.Topics.Delete("a"),
+            console.Groups.Create("a", new()),
+            console.Offsets.Reset("a", "b", null),
+            console.Brokers.ResumeWrites("a"),
+            console.Messages.Send(new RocketMQMessage("a", new byte[1]), static _ => { }),
+            console.Users.Delete("a"),
+            console.Accounts.SetWhiteAddresses(["*"]),
         ];
 
         foreach (var change in changes)
@@ -194,9 +169,8 @@ public sealed partial class SettingsTests
             await Assert.ThrowsAsync<ReadOnlyException>(change.TryApplyAsync);
         }
 
-        Assert.Equal(["127.0.0.1:1"], gateway.NameServers);
-        Assert.Empty(audit.Entries);
-        await gateway.CloseAsync();
+        Assert.Equal(["127.0.0.1:1"], console.Gateway.NameServers);
+        Assert.Empty(console.Audit.Entries);
     }
 
     private static IEnumerable<string> OperationTexts =>

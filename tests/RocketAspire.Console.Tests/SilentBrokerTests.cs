@@ -8,8 +8,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>A request without an answer makes only its own figures unknown.</summary>
 public sealed class SilentBrokerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_master_stays_up_while_its_runtime_information_is_late()
     {

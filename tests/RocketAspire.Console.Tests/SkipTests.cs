@@ -10,8 +10,6 @@ public sealed class SkipTests
 {
     private const string Group = "billing";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("", null)]
     [InlineData("", 60)]

@@ -5,6 +5,8 @@ namespace RocketAspire.Console.Tests;
 
 public sealed class StatusCheckTests
 {
+    private static readonly BrokerState Master = new() { Cluster = "c", Group = "broker-a", Id = 0, Address = "127.0.0.1:10911" };
+
     [Fact]
     public void A_broker_with_a_failed_disk_and_a_group_with_conflicting_members_are_reported()
     {
@@ -13,19 +15,7 @@ public sealed class StatusCheckTests
             ["storeProblem"] = "the log in /data could not be synced",
             ["groupProblem_billing"] = "c1 (10.0.0.1:1) wants this and c2 (10.0.0.2:1) that",
         };
-        var node = new BrokerState
-        {
-            Cluster = "c",
-            Group = "broker-a",
-            Id = 0,
-            Address = "127.0.0.1:10911",
-            Runtime = runtime,
-        };
-        var now = ClusterSnapshot.Empty with
-        {
-            NameServers = [new NameServerState("127.0.0.1:9876", null, TimeSpan.Zero, [node.Address])],
-            Groups = [new BrokerGroupState("c", "broker-a", [node])],
-        };
+        var now = ClusterOf(Master with { Runtime = runtime });
 
         var bad = StatusCheck
             .Of(now)
@@ -42,12 +32,7 @@ public sealed class StatusCheckTests
     [Fact]
     public void A_group_without_any_broker_is_not_called_readable_or_without_topics()
     {
-        var node = new BrokerState { Cluster = "c", Group = "broker-a", Id = 0, Address = "127.0.0.1:10911", Health = BrokerHealth.Gone };
-        var now = ClusterSnapshot.Empty with
-        {
-            NameServers = [new NameServerState("127.0.0.1:9876", null, TimeSpan.Zero, [])],
-            Groups = [new BrokerGroupState("c", "broker-a", [node])],
-        };
+        var now = ClusterOf(Master with { Health = BrokerHealth.Gone });
 
         Assert.Equal(
             ["no broker of the group answers, so its messages can be neither read nor written:", "broker is no longer registered:"],
@@ -86,23 +71,17 @@ public sealed class StatusCheckTests
     [InlineData(2, null)]
     public void A_clock_difference_of_more_than_two_seconds_is_reported(int aheadSeconds, string? told)
     {
-        var node = new BrokerState
-        {
-            Cluster = "c",
-            Group = "broker-a",
-            Id = 0,
-            Address = "127.0.0.1:10911",
-            ClockAhead = TimeSpan.FromSeconds(aheadSeconds),
-        };
-        var now = ClusterSnapshot.Empty with
-        {
-            NameServers = [new NameServerState("127.0.0.1:9876", null, TimeSpan.Zero, [node.Address])],
-            Groups = [new BrokerGroupState("c", "broker-a", [node])],
-        };
+        var now = ClusterOf(Master with { ClockAhead = TimeSpan.FromSeconds(aheadSeconds) });
 
         Assert.Equal(
             told,
             StatusCheck.Of(now).SingleOrDefault(static finding => finding.Text == "a broker's clock differs from this console's:")?.Subject
         );
     }
+
+    private static ClusterSnapshot ClusterOf(BrokerState node) => ClusterSnapshot.Empty with
+    {
+        NameServers = [new NameServerState("127.0.0.1:9876", null, TimeSpan.Zero, [node.Address])],
+        Groups = [new BrokerGroupState("c", "broker-a", [node])],
+    };
 }

@@ -11,8 +11,6 @@ namespace RocketAspire.Console.Tests;
 
 public sealed class TlsTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_certificate_is_checked_unless_its_own_cluster_skips_that()
     {

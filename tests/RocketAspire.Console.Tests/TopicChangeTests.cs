@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
@@ -7,8 +7,6 @@ namespace RocketAspire.Console.Tests;
 /// <summary>Changes of topics, while messages wait and other users work.</summary>
 public sealed class TopicChangeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Queues_stay_while_delayed_messages_wait_for_them()
     {

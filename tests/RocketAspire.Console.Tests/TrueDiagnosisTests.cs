@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
-using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
@@ -14,8 +13,6 @@ public sealed class TrueDiagnosisTests
 
     /// <summary>It begins in the past, so that the client's last call is still recent after the reader has watched two minutes.</summary>
     private readonly ManualTimeProvider _time = new(TimeProvider.System.GetUtcNow().AddSeconds(-90));
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(0)]
@@ -35,10 +32,10 @@ public sealed class TrueDiagnosisTests
         await Eventually.TrueAsync("the handler has failed twice", () => Volatile.Read(ref failures) >= 2);
         await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, successes, Ct);
         var reader = new LagReader(Group, _time) { IsDetailed = true };
-        await ReadAsync(cluster, reader);
+        await LagTests.ReadAsync(cluster, reader);
 
         _time.Advance(TimeSpan.FromSeconds(125));
-        var lag = await ReadAsync(cluster, reader);
+        var lag = await LagTests.ReadAsync(cluster, reader);
 
         var finding = LagCause.Of(lag);
         Assert.Equal((LagState.Failing, "a message fails again and again, and holds up its queue:"), (finding.State, finding.Text));
@@ -69,7 +66,7 @@ public sealed class TrueDiagnosisTests
         {
             await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, offset, Ct);
             _time.Advance(TimeSpan.FromSeconds(5));
-            var lag = await ReadAsync(cluster, reader);
+            var lag = await LagTests.ReadAsync(cluster, reader);
             Assert.Equal((state, 0), (LagCause.Of(lag).State, lag.ConsumeRate));
         }
     }
@@ -86,7 +83,7 @@ public sealed class TrueDiagnosisTests
         {
             await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, Group, offset, Ct);
             _time.Advance(TimeSpan.FromSeconds(5));
-            Assert.Equal(rate, (await ReadAsync(cluster, reader, deliveries: 3)).ConsumeRate);
+            Assert.Equal(rate, (await LagTests.ReadAsync(cluster, reader, deliveries: 3)).ConsumeRate);
         }
     }
 
@@ -129,15 +126,5 @@ public sealed class TrueDiagnosisTests
         for (var i = 0; i < count; i++) await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         await cluster.ReadAsync(topic, count);
         return topic;
-    }
-
-    /// <param name="deliveries">Replaces the broker's rate.</param>
-    private static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader, double? deliveries = null)
-    {
-        var source = new LagSource(new Dictionary<string, string> { ["broker-a"] = cluster.Address() }, [], [], null);
-        var progress = await cluster.Admin.Groups.GetProgressAsync(Group, null, Ct);
-        reader.Observe(progress with { ConsumeTps = deliveries ?? progress.ConsumeTps });
-        await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
-        return reader.Explain(source);
     }
 }

@@ -7,8 +7,6 @@ namespace RocketAspire.Console.Tests;
 
 public sealed class UnacknowledgedSendTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_send_and_a_resend_fail_on_a_master_without_its_slave()
     {

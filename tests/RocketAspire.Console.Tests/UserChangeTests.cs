@@ -2,7 +2,6 @@ using RocketAspire.Client;
 using RocketAspire.Console.Changes;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;

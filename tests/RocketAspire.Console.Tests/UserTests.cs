@@ -95,7 +95,7 @@ public sealed class UserTests
         using var folder = new TemporaryFolder();
         var path = folder["users"];
         var alice = ConsoleUsers.Create("alice", UserRole.Admin, "correct horse");
-        await File.WriteAllTextAsync(path, UserList.Line(alice), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(path, UserList.Line(alice), Ct);
         await using var users = UserStore.Open(path, new ManualTimeProvider(), NullLogger.Instance);
         var ended = new EndedSessions();
         var user = new CurrentUser(users, ended);

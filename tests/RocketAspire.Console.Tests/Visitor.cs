@@ -13,8 +13,6 @@ internal sealed partial class Visitor(Uri url) : IDisposable
         Timeout = TimeSpan.FromMinutes(2),
     };
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>Adds a header to all requests.</summary>
     public Visitor Always(string name, string value)
     {

@@ -157,14 +157,14 @@ public sealed partial class ApacheImageTests : IDisposable
                 Path.Combine(_programs.Path, "data"),
                 .. args,
             ],
-            TestContext.Current.CancellationToken
+            Ct
         );
 
     private static async Task<string[]> ArgumentsAsync(IResourceWithArgs resource)
     {
         var args = new List<object>();
         foreach (var annotation in resource.Annotations.OfType<CommandLineArgsCallbackAnnotation>())
-            await annotation.Callback(new(args, resource, TestContext.Current.CancellationToken));
+            await annotation.Callback(new(args, resource, Ct));
         return [.. args.Cast<string>()];
     }
 
@@ -178,7 +178,7 @@ public sealed partial class ApacheImageTests : IDisposable
                     new DistributedApplicationExecutionContext(DistributedApplicationOperation.Run),
                     resource,
                     variables,
-                    TestContext.Current.CancellationToken
+                    Ct
                 )
             );
         }
@@ -189,7 +189,7 @@ public sealed partial class ApacheImageTests : IDisposable
     {
         var args = new List<object>();
         foreach (var annotation in resource.Annotations.OfType<ContainerRuntimeArgsCallbackAnnotation>())
-            await annotation.Callback(new(args, TestContext.Current.CancellationToken));
+            await annotation.Callback(new(args, Ct));
         return string.Join(' ', args);
     }
 

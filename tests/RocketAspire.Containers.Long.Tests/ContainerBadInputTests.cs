@@ -120,7 +120,7 @@ public sealed class ContainerBadInputTests : IDisposable
             ["--engine", "container", "--topology", "single", "--port-offset", "auto", .. args]
         );
         if (!all) start.Environment["PATH"] = _programs.Path;
-        var (code, _, errors) = await RunningProgram.RunAsync(start, Limit, TestContext.Current.CancellationToken);
+        var (code, _, errors) = await RunningProgram.RunAsync(start, Limit, Ct);
         return (code, errors);
     }
 

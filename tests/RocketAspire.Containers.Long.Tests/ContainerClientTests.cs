@@ -26,7 +26,7 @@ public sealed class ContainerClientTests
     public async Task A_container_reaches_the_brokers_at_the_addresses_that_name_servers_tell()
     {
         OurImage.Need();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         limit.CancelAfter(TimeSpan.FromMinutes(3));
         await using var builder = DistributedApplicationTestingBuilder.Create(
             ["--engine", "container", "--image", OurImage.Name, "--topology", "single", "--port-offset", "auto", "--proxy", "true"]

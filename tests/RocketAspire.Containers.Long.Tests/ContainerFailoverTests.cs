@@ -17,7 +17,7 @@ public sealed class ContainerFailoverTests : IDisposable
     private const int Some = 300;
 
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
-        TestContext.Current.CancellationToken
+        Ct
     );
 
     public ContainerFailoverTests() => _limit.CancelAfter(TimeSpan.FromMinutes(4));

@@ -108,7 +108,7 @@ public sealed partial class ContainerLifetimeTests
             echo 'sh /tmp/main; true' >/tmp/run; echo 'sh /tmp/run; true' >/tmp/bin/mqnamesrv; exec "$@"
             """;
         var files = new StartFiles(ContainerProgram.Find(null));
-        await files.ProbeAsync(folder.Path, "proxy", OurImage.Name, [], TestContext.Current.CancellationToken);
+        await files.ProbeAsync(folder.Path, "proxy", OurImage.Name, [], Ct);
         files.Write(new("c", [], []), folder.Path, [], proxy: "{}", admitsPeers: false, offsetsRepair: false);
         await OurImage.RunAsync("rm", "--force", Name);
         try

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Hosting;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Containers.Long.Tests;
 
@@ -13,7 +12,7 @@ public sealed class ContainerVolumeTests
     public async Task What_brokers_store_in_a_named_volume_is_there_in_the_next_run()
     {
         OurImage.Need();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         limit.CancelAfter(TimeSpan.FromMinutes(4));
         var volume = "rocketaspire-test-" + Guid.NewGuid().ToString("N");
         var folder = "";

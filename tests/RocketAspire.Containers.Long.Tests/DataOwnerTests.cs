@@ -40,7 +40,7 @@ public sealed class DataOwnerTests : IDisposable
         Assert.SkipUnless(program.IsLocal, "the file sharing of a virtual machine may admit each user");
         var files = new StartFiles(program);
 
-        Assert.Null(await files.ChooseUserAsync(_data.Path, "namesrv-1", OurImage.Name, [], TestContext.Current.CancellationToken));
+        Assert.Null(await files.ChooseUserAsync(_data.Path, "namesrv-1", OurImage.Name, [], Ct));
 
         Assert.Equal(["sh", "/etc/rocketmq/as-owner.sh", "sh"], files.Command("mqnamesrv", "-c", "namesrv-1.conf")[..3]);
         Assert.Contains("0:0", ClusterContainers.ConfigOptions(files, _data.Path, "namesrv-1"));

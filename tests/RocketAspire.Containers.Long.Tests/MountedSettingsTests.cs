@@ -13,8 +13,6 @@ public sealed class MountedSettingsTests : IDisposable
     private readonly TemporaryFolder _programs = new();
     private readonly string _path = Environment.GetEnvironmentVariable("PATH")!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         Environment.SetEnvironmentVariable("PATH", _path);

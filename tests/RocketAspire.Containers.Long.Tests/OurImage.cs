@@ -19,7 +19,7 @@ internal static class OurImage
 
     /// <summary>Has the engine do something.</summary>
     public static Task<ProgramAnswer> RunAsync(params string[] arguments) =>
-        Built.Value.Program!.RunAsync(arguments, TestContext.Current.CancellationToken);
+        Built.Value.Program!.RunAsync(arguments, Ct);
 
     /// <summary>Skips the test where no engine answers or the machine has nothing to build from.</summary>
     public static void Need() => Assert.SkipWhen(Built.Value.WhyNot is not null, Built.Value.WhyNot ?? "");

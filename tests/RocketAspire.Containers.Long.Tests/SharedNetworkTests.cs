@@ -11,8 +11,6 @@ public sealed class SharedNetworkTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_leader_fails_over_and_an_outage_holds_on_loopback_a_container_gets_the_proxy_and_a_missing_dashboard_fails_alone()
     {

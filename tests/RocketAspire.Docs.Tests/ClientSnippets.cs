@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.ServiceDefaults;
 
 namespace RocketAspire.Docs.Tests;

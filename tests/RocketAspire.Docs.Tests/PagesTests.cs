@@ -81,7 +81,7 @@ public sealed partial class PagesTests
         Assert.True(missing.Count == 0, $"{index} doesn't link {string.Join(", ", missing.Select(Path.GetFileName))}");
     }
 
-    /// <summary>Messages of released programs name these files and titles.</summary>
+    /// <summary>Messages of the programs name these files and titles.</summary>
     [Theory]
     [InlineData("docs/apache-defects.md", "# Defects in Apache RocketMQ")]
     [InlineData("docs/deploying.md", "# Deploying with Aspire")]

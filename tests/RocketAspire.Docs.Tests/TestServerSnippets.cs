@@ -1,6 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.Testing;
 
 namespace RocketAspire.Docs.Tests;

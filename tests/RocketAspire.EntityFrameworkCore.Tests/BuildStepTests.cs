@@ -11,8 +11,6 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 [TestClass(DisableParallelization = true)]
 public sealed class BuildStepTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_host_starts_without_connection_strings_and_its_services_can_inject_each_client()
     {

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;

@@ -17,8 +17,6 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 /// <summary>The rules of the outbox and the inbox, which hold on each database. This part is about publishing.</summary>
 public abstract partial class DatabaseTests
 {
-    protected static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_is_saved_with_its_order_or_not_at_all_and_a_repeated_save_stores_it_once()
     {

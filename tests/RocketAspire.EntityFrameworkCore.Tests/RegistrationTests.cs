@@ -58,7 +58,7 @@ public sealed class RegistrationTests
             mistake == "cluster" ? mistake : "rocketmq", "parcels",
             inbox + (consumer => consumer.Namespace = mistake == "namespace" ? "north" : null));
         using var host = builder.Build();
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(TestContext.Current.CancellationToken));
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Ct));
         Assert.Contains(remedy, error.Message);
     }
 
@@ -101,7 +101,7 @@ public sealed class RegistrationTests
         else if (mistake == "hilo") builder.AddRocketMQOutbox<HiLoDb>("rocketmq");
         else builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<BareDb>());
         using var host = builder.Build();
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(TestContext.Current.CancellationToken));
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Ct));
         Assert.Contains(remedy, error.Message);
     }
 

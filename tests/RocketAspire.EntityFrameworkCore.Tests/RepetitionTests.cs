@@ -15,8 +15,6 @@ public sealed class RepetitionTests : IAsyncLifetime
     private Site _site = null!;
     private IHost _shop = null!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         var server = await Site.StartServerAsync();

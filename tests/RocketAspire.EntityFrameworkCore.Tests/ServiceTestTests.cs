@@ -12,8 +12,6 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 /// <summary>The tests that a service had before it got its outbox.</summary>
 public sealed class ServiceTestTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

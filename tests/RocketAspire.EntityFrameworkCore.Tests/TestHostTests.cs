@@ -9,15 +9,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>A test starts the host before it creates the tables, or gives it a fake clock.</summary>
-public sealed class TestHostTests : IDisposable
+public sealed class TestHostTests : TemporaryFolderCase
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
-
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Tables_that_are_created_after_the_start_get_a_write_ahead_log_and_work_with_a_standing_clock()
@@ -157,7 +151,7 @@ public sealed class TestHostTests : IDisposable
     private async Task<Site> StartAsync(bool createsTables = true)
     {
         var rocketmq = await Site.StartServerAsync();
-        var site = new Site(rocketmq, options => options.UseSqlite($"Data Source={_folder["shop.db"]};Pooling=False"));
+        var site = new Site(rocketmq, options => options.UseSqlite($"Data Source={Folder["shop.db"]};Pooling=False"));
         await rocketmq.CreateTopicAsync("Orders", cancellationToken: Ct);
         if (createsTables) await site.CreateTablesAsync();
         return site;

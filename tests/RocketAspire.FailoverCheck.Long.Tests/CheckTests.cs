@@ -7,11 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.FailoverCheck.Long.Tests;
 
-/// <summary>Refusals, options and second calls of <c>AssertSurvivesFailoverAsync</c>.</summary>
 public sealed class CheckTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Kept_data_is_refused_before_an_order_is_placed()
     {

@@ -6,14 +6,11 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Faults.Tests;
 
-public sealed class FaultControlTests : IDisposable
+public sealed class FaultControlTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly FaultSeams _seams = new(new FileSystemDevice(), TimeProvider.System);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    private string SocketPath => _folder[FaultControl.SocketName];
+    private string SocketPath => Folder[FaultControl.SocketName];
 
     [Fact]
     public async Task Each_line_is_answered_by_one_however_it_is_cut_into_packets()
@@ -49,8 +46,8 @@ public sealed class FaultControlTests : IDisposable
         using (var dead = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
         {
             // Closing deletes the name it was bound to.
-            dead.Bind(new UnixDomainSocketEndPoint(_folder["other"]));
-            File.Move(_folder["other"], SocketPath);
+            dead.Bind(new UnixDomainSocketEndPoint(Folder["other"]));
+            File.Move(Folder["other"], SocketPath);
         }
 
         Assert.True(File.Exists(SocketPath));
@@ -63,7 +60,7 @@ public sealed class FaultControlTests : IDisposable
     [Fact]
     public void A_path_too_long_for_a_socket_is_told_with_the_way_out()
     {
-        var path = _folder[new string('x', 120)];
+        var path = Folder[new string('x', 120)];
         var bytes = Encoding.UTF8.GetByteCount(path);
         var e = Assert.Throws<IOException>(() => FaultControl.Start(path, _seams, NullLogger.Instance));
         Assert.Equal(
@@ -82,8 +79,6 @@ public sealed class FaultControlTests : IDisposable
         await reader.BaseStream.WriteAsync(new byte[64 * 1024], Ct);
         Assert.Null(await LineAsync(reader));
     }
-
-    public void Dispose() => _folder.Dispose();
 
     private static Task<string?> LineAsync(StreamReader reader) => reader.ReadLineAsync(Ct).AsTask().WaitAsync(Eventually.Limit, Ct);
 

@@ -5,21 +5,20 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Faults.Tests;
 
-public sealed class FaultyDeviceTests : IDisposable
+public sealed class FaultyDeviceTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly FaultSeams _seams = new(new FileSystemDevice(), TimeProvider.System);
 
     [Fact]
     public void A_full_disk_takes_nothing_new_gives_what_it_has_and_recovers()
     {
-        var path = _folder["log"];
+        var path = Folder["log"];
         using var file = _seams.Device.Open(path, create: true);
         file.Write(0, "kept"u8);
         _seams.Disk.IsFull = true;
         Assert.Throws<StorageFullException>(() => file.Write(0, "more"u8));
-        Assert.Throws<StorageFullException>(() => _seams.Device.Open(_folder["new"], create: true));
-        Assert.Throws<StorageFullException>(() => _seams.Device.CreateDirectory(_folder["folder"]));
+        Assert.Throws<StorageFullException>(() => _seams.Device.Open(Folder["new"], create: true));
+        Assert.Throws<StorageFullException>(() => _seams.Device.CreateDirectory(Folder["folder"]));
         file.Flush();
         var buffer = new byte[4];
         Assert.Equal(4, file.Read(0, buffer));
@@ -29,7 +28,7 @@ public sealed class FaultyDeviceTests : IDisposable
             // What is there needs no room.
         }
 
-        _seams.Device.CreateDirectory(_folder.Path);
+        _seams.Device.CreateDirectory(Folder.Path);
         _seams.Disk.IsFull = false;
         file.Write(0, "more"u8);
     }
@@ -37,7 +36,7 @@ public sealed class FaultyDeviceTests : IDisposable
     [Fact]
     public void A_slow_disk_takes_longer_to_flush_and_not_to_write()
     {
-        using var file = _seams.Device.Open(_folder["log"], create: true);
+        using var file = _seams.Device.Open(Folder["log"], create: true);
         _seams.Disk.SlowMs = 60_000;
         var watch = Stopwatch.StartNew();
         file.Write(0, new byte[100]);
@@ -45,7 +44,7 @@ public sealed class FaultyDeviceTests : IDisposable
         _seams.Disk.SlowMs = 100;
         file.Flush();
         var flushed = watch.ElapsedMilliseconds;
-        _seams.Device.FlushDirectory(_folder.Path);
+        _seams.Device.FlushDirectory(Folder.Path);
         Assert.True(written < 59_000, $"writing took {written} ms");
         Assert.True(
             flushed - written >= 99 && watch.ElapsedMilliseconds - flushed >= 99,
@@ -56,10 +55,10 @@ public sealed class FaultyDeviceTests : IDisposable
     [Fact]
     public void A_disk_that_fails_its_flushes_says_so()
     {
-        using var file = _seams.Device.Open(_folder["log"], create: true);
+        using var file = _seams.Device.Open(Folder["log"], create: true);
         _seams.Disk.FailsFlush = true;
         Assert.Throws<IOException>(file.Flush);
-        Assert.Throws<IOException>(() => _seams.Device.FlushDirectory(_folder.Path));
+        Assert.Throws<IOException>(() => _seams.Device.FlushDirectory(Folder.Path));
     }
 
     [Fact]
@@ -77,6 +76,4 @@ public sealed class FaultyDeviceTests : IDisposable
         Assert.True(fired);
         Assert.Equal(TimeSpan.FromSeconds(1), seams.Time.GetElapsedTime(since));
     }
-
-    public void Dispose() => _folder.Dispose();
 }

@@ -17,8 +17,6 @@ public sealed class FaultyNetworkTests : IAsyncDisposable
 
     public FaultyNetworkTests() => _network = new(_time);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Without_rules_all_passes_both_ways()
     {
@@ -72,7 +70,7 @@ public sealed class FaultyNetworkTests : IAsyncDisposable
     [Theory]
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
-    public async Task No_connection_is_made_to_an_isolated_peer_until_it_is_healed(PeerDirection direction)
+    internal async Task No_connection_is_made_to_an_isolated_peer_until_it_is_healed(PeerDirection direction)
     {
         using var listener = Listen();
         Isolate("n1", direction);

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -21,15 +22,13 @@ public sealed class FaultyPairTests : IAsyncDisposable
     private readonly RemotingClient _client = new(new RemotingClientOptions(), NullLoggerFactory.Instance);
     private readonly List<EmbeddedBroker> _nodes = [];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private EmbeddedBroker Master => _nodes[0];
 
     [Theory]
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
     [InlineData(PeerDirection.Both)]
-    public async Task A_master_cut_off_from_its_slave_acknowledges_nothing_and_goes_on_when_it_is_healed(PeerDirection direction)
+    internal async Task A_master_cut_off_from_its_slave_acknowledges_nothing_and_goes_on_when_it_is_healed(PeerDirection direction)
     {
         await StartPairAsync();
         _atMaster.Network.Change("1", faults => faults with { Isolated = direction });

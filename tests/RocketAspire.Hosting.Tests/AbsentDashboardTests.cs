@@ -5,7 +5,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>Whether services retry their telemetry when the AppHost has no dashboard.</summary>
 public sealed class AbsentDashboardTests
 {
     private const string Variable = "OTEL_EXPORTER_OTLP_ENDPOINT";

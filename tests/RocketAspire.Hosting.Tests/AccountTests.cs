@@ -3,7 +3,6 @@ using static RocketAspire.Hosting.Tests.TestModel;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>Accounts and parameters in the model of an application.</summary>
 public sealed class AccountTests
 {
     [Fact]

@@ -6,7 +6,6 @@ using static RocketAspire.Hosting.Tests.TestModel;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>Where a cluster keeps its data when the AppHost says so with Aspire's words.</summary>
 public sealed class DataTests
 {
     [Fact]

@@ -6,7 +6,6 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>What the AppHost itself sends to Aspire's dashboard.</summary>
 public sealed class FailoverExporterTests : IDisposable
 {
     private readonly OtlpReceiver _dashboard = new();

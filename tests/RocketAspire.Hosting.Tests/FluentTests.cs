@@ -78,9 +78,9 @@ public sealed class FluentTests
         cluster.ApplicationBuilder.CreateResourceBuilder(node)
             .WithCommand("kill", "Mine", static _ => Task.FromResult(CommandResults.Success()), new CommandOptions());
         cluster.WithMasterSlave(1, 2, Replication.Sync);
-        var commands = node.Annotations.OfType<ResourceCommandAnnotation>().ToDictionary(static c => c.Name, static c => c.DisplayName);
-        Assert.Equal("Mine", commands["kill"]);
-        Assert.Contains("isolate-from-broker-a-s2", commands.Keys);
+        var commands = node.Annotations.OfType<ResourceCommandAnnotation>().ToDictionary(static c => c.Name);
+        Assert.Equal("Mine", commands["kill"].DisplayName);
+        Assert.Contains(commands["isolate"].Arguments[0].Options!, static peer => peer.Key == "broker-a-s2");
     });
 
     [Fact]

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>When the embedded brokers that imitate 5.5.0 get the offsets repair.</summary>
 public sealed class ImitatedRepairTests
 {
     [Theory]

@@ -23,26 +23,11 @@ public sealed class NodeCommandTests
 
     [Fact]
     public void A_broker_shows_one_command_for_each_way_to_harm_it() => Model([], cluster =>
-            Assert.Equal([.. ProcessCommands, .. ShownCommands], Names(Node(cluster, "broker-a"), isShown: true))
+            Assert.Equal([.. ProcessCommands, .. ShownCommands], Names(Node(cluster, "broker-a")))
         );
 
     [Fact]
-    public void Commands_that_an_argument_replaces_are_hidden_but_there() => Model([], cluster =>
-        {
-            string[] replaced = ["isolate-in", "isolate-out"];
-            Assert.Equal(
-                [.. replaced, "isolate-from-broker-a-s", "isolate-from-namesrv", "delay-peers"],
-                Names(Node(cluster, "broker-a"), isShown: false)
-            );
-            cluster.WithDLedger("broker-x", 3);
-            Assert.Equal(
-                [.. replaced, "isolate-from-broker-x-n0", "isolate-from-broker-x-n2", "isolate-from-namesrv", "delay-peers"],
-                Names(Node(cluster, "broker-x-n1"), isShown: false)
-            );
-        });
-
-    [Fact]
-    public void Without_arguments_commands_are_as_strong_as_before_they_had_any() => Model([], cluster =>
+    public void Without_arguments_commands_have_their_default_strength() => Model([], cluster =>
             Assert.Equal(
                 [
                     "isolate from=all direction=both",
@@ -172,8 +157,7 @@ public sealed class NodeCommandTests
     private static IEnumerable<ResourceCommandAnnotation> Commands(IRocketMQNode node) =>
         node.Annotations.OfType<ResourceCommandAnnotation>();
 
-    private static IEnumerable<string> Names(IRocketMQNode node, bool isShown = true) =>
-        Commands(node).Where(c => c.Visibility.HasFlag(ResourceCommandVisibility.UI) == isShown).Select(c => c.Name);
+    private static IEnumerable<string> Names(IRocketMQNode node) => Commands(node).Select(static c => c.Name);
 
     private static List<object> Args(IRocketMQNode node)
     {

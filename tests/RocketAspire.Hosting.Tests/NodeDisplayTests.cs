@@ -6,7 +6,6 @@ using static RocketAspire.Hosting.Tests.TestModel;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>What the dashboard shows of a node: its state in the table, its role and what is wrong in its details.</summary>
 public sealed class NodeDisplayTests
 {
     private const string Nothing = """

@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
 
-/// <summary>When the checkout's AppHost builds the console or a service of the sample.</summary>
 public sealed class OnDemandProjectTests : IDisposable
 {
     private static readonly DateTime Built = new(2026, 1, 2, 0, 0, 0, DateTimeKind.Utc);

@@ -1,5 +1,5 @@
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 
 namespace RocketAspire.Hosting.Tests;

@@ -1,7 +1,7 @@
 using System.Text;
 using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Containers;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 

@@ -5,9 +5,7 @@ namespace RocketAspire.Hosting.Tests;
 /// <summary>An application with one cluster, which is built and thrown away again.</summary>
 internal static class TestModel
 {
-    /// <param name="args">The AppHost's command line.</param>
     /// <param name="use">Gets the cluster before the application is built.</param>
-    /// <param name="settings">Of the AppHost's configuration.</param>
     public static void Model(
         string[] args,
         Action<IResourceBuilder<RocketMQClusterResource>> use,

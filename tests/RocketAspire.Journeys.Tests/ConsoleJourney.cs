@@ -15,8 +15,6 @@ public sealed class ConsoleJourney : IClassFixture<SharedBrowser>
     /// <summary>More than one page of the list.</summary>
     private const int Letters = 30;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_operator_sends_and_traces_a_message_resends_dead_letters_resets_a_group_and_deletes_a_topic()
     {

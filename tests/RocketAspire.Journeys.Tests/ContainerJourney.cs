@@ -6,8 +6,6 @@ namespace RocketAspire.Journeys.Tests;
 /// <summary>A DLedger group in containers of our own image, with a volume for each store.</summary>
 public sealed class ContainerJourney
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task No_acknowledged_message_is_lost_while_containers_are_killed()
     {

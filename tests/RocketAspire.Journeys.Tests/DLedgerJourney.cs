@@ -6,21 +6,15 @@ using RocketAspire.TestSupport.Load;
 namespace RocketAspire.Journeys.Tests;
 
 /// <summary>Three brokers that elect their leader, whose processes die under load.</summary>
-public sealed class DLedgerJourney : IDisposable
+public sealed class DLedgerJourney : TemporaryFolderCase
 {
     private const string Group = "broker-a";
-
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task No_acknowledged_message_is_lost_while_leaders_die_or_are_cut_off()
     {
         await using var cluster = await LoadedCluster.StartAsync(rocketmq => rocketmq.WithTopology("dledger").WithNameServers(1)
-            .ApplicationBuilder.AddExecutable("late", TestProgram.Command, ".", TestProgram.Arguments("variables", "NONE", _folder["late"]))
+            .ApplicationBuilder.AddExecutable("late", TestProgram.Command, ".", TestProgram.Arguments("variables", "NONE", Folder["late"]))
             .WaitFor(rocketmq).WithExplicitStart());
         await using (var ordered = await ClientGroup.StartAsync(cluster.Load, "ordered", isOrdered: true))
         {
@@ -56,7 +50,7 @@ public sealed class DLedgerJourney : IDisposable
         await Eventually.TrueAsync("only the killed node to be missed", () =>
             cluster.App.Health("rocketmq") == $"Degraded: {down.Name}: killed by the command Kill", Pace.Limit);
         await cluster.App.RunAsync("late", KnownResourceCommands.StartCommand).WaitAsync(Pace.Limit, Ct);
-        await Eventually.TrueAsync("the service to start", () => File.Exists(_folder["late"]), Pace.Limit);
+        await Eventually.TrueAsync("the service to start", () => File.Exists(Folder["late"]), Pace.Limit);
     }
 
     private static async Task TheNextLeaderDiesWhileTheFirstRecoversAsync(LoadedCluster cluster, RocketMQNodeHandle first)

@@ -10,8 +10,6 @@ namespace RocketAspire.Journeys.Tests;
 /// <summary><c>AssertSurvivesFailoverAsync</c> on a service with two bugs, with wrong callbacks and then with right ones.</summary>
 public sealed class FailoverCheckJourney
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_check_reports_wrong_callbacks_a_doubled_order_and_a_lost_one()
     {

@@ -58,7 +58,7 @@ public sealed partial class FirstRunJourney
         // The console sends its page without results when a search takes over two seconds, and a browser then searches again.
         await Eventually.TrueAsync("a page whose search has ended", async () =>
         {
-            page = await http.GetStringAsync(link, TestContext.Current.CancellationToken);
+            page = await http.GetStringAsync(link, Ct);
             return !UnfinishedSearch().IsMatch(page);
         }, Limit);
         Assert.True(page.Contains(id, StringComparison.Ordinal), page);

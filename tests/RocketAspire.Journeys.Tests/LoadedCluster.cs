@@ -14,8 +14,6 @@ internal sealed class LoadedCluster(RunningApplication app, ClientLoad load, Cli
 
     public ClientLoad Load => load;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static async Task<LoadedCluster> StartAsync(Action<IResourceBuilder<RocketMQClusterResource>> compose, params string[] args)
     {
         var app = await RunningApplication.StartAsync(cluster =>

@@ -9,8 +9,6 @@ namespace RocketAspire.Journeys.Tests;
 /// <summary>Two masters with a slave each, whose processes die under load. The handle's waits must not pass too early.</summary>
 public sealed class MasterSlaveJourney
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task No_acknowledged_message_is_lost_while_masters_slaves_and_name_servers_die()
     {

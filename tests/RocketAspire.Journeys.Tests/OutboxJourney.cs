@@ -7,8 +7,6 @@ namespace RocketAspire.Journeys.Tests;
 /// <summary>The outbox and the inbox on PostgreSQL, while services, the broker and the database crash.</summary>
 public sealed class OutboxJourney(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Each_committed_order_takes_effect_once_although_its_services_are_killed()
     {

@@ -6,21 +6,17 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Journeys.Tests;
 
 /// <summary>What most users have: an AppHost and a service outside this repository, with the packages of what is built.</summary>
-public sealed class PackagesJourney : IDisposable
+public sealed class PackagesJourney : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task An_AppHost_and_a_client_that_have_only_the_packages_deliver_a_message()
     {
-        await OutsideAppHost.BuildAsync(_folder, """
+        await OutsideAppHost.BuildAsync(Folder, """
             var builder = DistributedApplication.CreateBuilder(args);
             builder.AddRocketMQ("rocketmq").WithTopology("single");
             builder.Build().Run();
             """);
-        await using var host = AppHostProcess.StartProgram(_folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
+        await using var host = AppHostProcess.StartProgram(Folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
         await host.ReadyAsync();
 
         TheNodesRunThePackagesServerPrecompiled();
@@ -33,7 +29,7 @@ public sealed class PackagesJourney : IDisposable
 
     private void TheNodesRunThePackagesServerPrecompiled()
     {
-        var server = Assert.Single(Directory.GetDirectories(_folder["shop/obj/rocketaspire"], "server-*"));
+        var server = Assert.Single(Directory.GetDirectories(Folder["shop/obj/rocketaspire"], "server-*"));
         Assert.NotEmpty(Signals.ProcessesWith(server));
         Assert.False(AssemblyFile.IsPortable(Path.Combine(server, "RocketAspire.Broker.dll")));
     }
@@ -41,10 +37,10 @@ public sealed class PackagesJourney : IDisposable
     private async Task HelloSendsAndReceivesWithTheClientsPackageAsync(AppHostProcess host)
     {
         var program = await File.ReadAllTextAsync(
-            Path.Combine(Checkout.Root, "samples", "Hello", "Program.cs"), TestContext.Current.CancellationToken);
-        new OutsideProject("hello/Hello.csproj", "RocketAspire.Client").Write(_folder, program);
+            Path.Combine(Checkout.Root, "samples", "Hello", "Program.cs"), Ct);
+        new OutsideProject("hello/Hello.csproj", "RocketAspire.Client").Write(Folder, program);
 
-        var (code, output) = await Programs.RunAsync(_folder["hello"], null, "dotnet", "run", "--", host.NameServers);
+        var (code, output) = await Programs.RunAsync(Folder["hello"], null, "dotnet", "run", "--", host.NameServers);
 
         Assert.True(code == 0, output);
         Assert.Matches(@"received \w+: Hello, RocketMQ", output);

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
@@ -67,7 +68,7 @@ internal sealed class Cluster : IAsyncDisposable
                 Version = version,
             },
             Long,
-            TestContext.Current.CancellationToken
+            Ct
         );
 
     public async Task<RemotingCommand> RegisterAsync(EmbeddedBroker broker)

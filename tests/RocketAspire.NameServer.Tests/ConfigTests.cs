@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -8,13 +9,12 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.NameServer.Tests;
 
-public sealed class ConfigTests
+public sealed class ConfigTests : TemporaryFolderCase
 {
     [Fact]
     public async Task KV_configuration_survives_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        var options = new NameServerOptions { KvConfigPath = folder["namesrv/kvConfig.json"] };
+        var options = new NameServerOptions { KvConfigPath = Folder["namesrv/kvConfig.json"] };
         await using (var first = await Cluster.StartAsync(options))
         {
             Assert.Equal(
@@ -64,20 +64,18 @@ public sealed class ConfigTests
     [Fact]
     public async Task A_KV_file_that_cannot_be_read_stops_the_start_with_its_name()
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["kv.json"], "{\"configTable\":");
+        File.WriteAllText(Folder["kv.json"], "{\"configTable\":");
 
-        var e = await Assert.ThrowsAsync<InvalidDataException>(() => Cluster.StartAsync(new() { KvConfigPath = folder["kv.json"] }));
+        var e = await Assert.ThrowsAsync<InvalidDataException>(() => Cluster.StartAsync(new() { KvConfigPath = Folder["kv.json"] }));
 
-        Assert.StartsWith($"the KV configuration {folder["kv.json"]} can't be read: ", e.Message);
+        Assert.StartsWith($"the KV configuration {Folder["kv.json"]} can't be read: ", e.Message);
     }
 
     [Fact]
     public async Task A_change_that_cannot_be_written_is_refused_and_does_not_count()
     {
-        using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(folder["kv.json"]);
-        await using var cluster = await Cluster.StartAsync(new() { KvConfigPath = folder["kv.json"] });
+        Directory.CreateDirectory(Folder["kv.json"]);
+        await using var cluster = await Cluster.StartAsync(new() { KvConfigPath = Folder["kv.json"] });
 
         var put = await cluster.AskAsync(RequestCode.PutKvConfig, new() { { "namespace", "n" }, { "key", "k" }, { "value", "v" } });
         var get = await cluster.AskAsync(RequestCode.GetKvConfig, new() { { "namespace", "n" }, { "key", "k" } });
@@ -89,8 +87,7 @@ public sealed class ConfigTests
     [Fact]
     public async Task Settings_are_told_and_changed_and_kept()
     {
-        using var folder = new TemporaryFolder();
-        await using var cluster = await Cluster.StartAsync(new() { ConfigStorePath = folder["namesrv.properties"] });
+        await using var cluster = await Cluster.StartAsync(new() { ConfigStorePath = Folder["namesrv.properties"] });
 
         var before = Encoding.UTF8.GetString((await cluster.AskAsync(RequestCode.GetNamesrvConfig)).Body.Span);
         var changed = await cluster.AskAsync(
@@ -105,19 +102,18 @@ public sealed class ConfigTests
         Assert.Equal(0, changed.Code);
         Assert.Contains("enableAllTopicList=false\n", after);
         Assert.Equal((ResponseCode.SystemError, "disable"), (list.Code, list.Remark));
-        Assert.Contains("enableAllTopicList=false\n", File.ReadAllText(folder["namesrv.properties"]));
+        Assert.Contains("enableAllTopicList=false\n", File.ReadAllText(Folder["namesrv.properties"]));
     }
 
     [Fact]
     public async Task A_changed_switch_is_written_into_the_file_and_leaves_its_other_lines()
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["namesrv.conf"], "# our name server\nlistenPort=9876\nenableTopicList = true\n");
-        await using var cluster = await Cluster.StartAsync(new() { ConfigStorePath = folder["namesrv.conf"] });
+        File.WriteAllText(Folder["namesrv.conf"], "# our name server\nlistenPort=9876\nenableTopicList = true\n");
+        await using var cluster = await Cluster.StartAsync(new() { ConfigStorePath = Folder["namesrv.conf"] });
 
         Assert.Equal(0, (await cluster.AskAsync(RequestCode.UpdateNamesrvConfig, body: "enableTopicList=false\n"u8.ToArray())).Code);
 
-        Assert.Equal("# our name server\nlistenPort=9876\nenableTopicList=false\n", File.ReadAllText(folder["namesrv.conf"]));
+        Assert.Equal("# our name server\nlistenPort=9876\nenableTopicList=false\n", File.ReadAllText(Folder["namesrv.conf"]));
     }
 
     [Theory]
@@ -200,7 +196,7 @@ public sealed class ConfigTests
         await cluster.RegisterAsync(new(cluster.NewClient(), "broker-a", 1, address) { EnableActingMaster = true });
 
         await master.Client.DisposeAsync();
-        var notice = await told.Task.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
+        var notice = await told.Task.WaitAsync(Eventually.Limit, Ct);
 
         Assert.Equal("minBrokerId=1,minBrokerAddr=" + address + ",offlineBrokerAddr=127.0.0.1:10911", notice.ExtFields.ToString());
     }

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -87,6 +88,6 @@ public sealed class ControllerTests
             _peers.Single(peer => peer.Id == id).Address,
             RemotingCommand.CreateRequest(code, fields, body),
             TimeSpan.FromSeconds(20),
-            TestContext.Current.CancellationToken
+            Ct
         );
 }

@@ -1,16 +1,16 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.NameServer.Tests;
 
-/// <summary>A name server with <c>behaveLike</c>.</summary>
 public sealed class ReleaseTests
 {
     [Theory]
     [InlineData(null, LanguageCode.Dotnet, 409, true)]
     [InlineData("4.9", LanguageCode.Java, 409, false)]
     [InlineData("5.3", LanguageCode.Java, 479, true)]
-    public async Task It_answers_with_the_version_and_the_requests_of_the_release(
+    internal async Task It_answers_with_the_version_and_the_requests_of_the_release(
         string? release, LanguageCode language, int version, bool hasMemberGroups)
     {
         await using var cluster = await Cluster.StartAsync(new() { BehaveLike = ImitatedRelease.Find(release) });

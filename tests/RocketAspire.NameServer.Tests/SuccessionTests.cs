@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.NameServer.Tests;
 
-/// <summary>One node takes another's place.</summary>
 public sealed class SuccessionTests
 {
     private const string MasterA = "127.0.0.1:10911";

@@ -46,7 +46,6 @@ public abstract class ClusterTests : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>A new cluster with settings of its own.</summary>
     private protected async Task<TestCluster> StartAsync(ClusterSetup setup)
     {
         var cluster = await TestCluster.StartAsync(setup, Ct);

@@ -1,12 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.NodeProcesses.Long.Tests;
 

@@ -1,16 +1,13 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
 using RocketAspire.TestSupport.Processes;
 
 namespace RocketAspire.NodeProcesses.Long.Tests;
 
-/// <summary>What a cluster is to be.</summary>
 /// <param name="Topology">One of <see cref="ClusterPlan.Names"/>.</param>
 internal sealed record ClusterSetup(string Topology)
 {
@@ -18,7 +15,6 @@ internal sealed record ClusterSetup(string Topology)
 
     public IReadOnlyList<KeyValuePair<string, string>> NameServerSettings { get; init; } = [];
 
-    /// <summary>The test's own account.</summary>
     public AclCredentials? Credentials { get; init; }
 
     /// <summary>How the test's own connections are encrypted; null for plain ones.</summary>

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
 using RocketAspire.TestSupport.Processes;
@@ -28,8 +27,6 @@ internal sealed class DLedgerCluster : IAsyncDisposable
     }
 
     public ClusterTopology Topology => _nodes.Topology;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <summary>Starts the nodes that don't run, and waits until all are registered and the group stores a message.</summary>
     public async Task StartAsync()

@@ -8,7 +8,7 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.OtherSystems.Long.Tests;
 
 /// <summary>Programs from packages that this machine packs. Each is prepared once for all systems, when a test first needs it.</summary>
-public sealed class PackedPrograms : IDisposable
+public sealed class PackedPrograms : TemporaryFolderCase
 {
     /// <summary>Windows allows no <c>|</c> in a file name, and doesn't tell capitals from small letters there.</summary>
     private const string TestServerProgram = """
@@ -39,7 +39,6 @@ public sealed class PackedPrograms : IDisposable
         }
         """;
 
-    private readonly TemporaryFolder _folder = new();
     private Task<string>? _server;
     private Task<string>? _tool;
     private Task<string>? _testServer;
@@ -51,23 +50,21 @@ public sealed class PackedPrograms : IDisposable
     /// <summary>A user's program that sends to a test server, restarts its broker, and prints its system and the stored messages.</summary>
     public Task<string> TestServerAsync() => _testServer ??= BuildAsync();
 
-    public void Dispose() => _folder.Dispose();
-
     private async Task<string> UnpackAsync(string package, string assembly)
     {
-        await Feed.FillAsync(_folder, package);
-        var file = Directory.GetFiles(_folder["feed"], $"{package}.*.nupkg").Single();
-        await ZipFile.ExtractToDirectoryAsync(file, _folder[package], TestContext.Current.CancellationToken);
-        return Path.Combine(_folder[package], assembly);
+        await Feed.FillAsync(Folder, package);
+        var file = Directory.GetFiles(Folder["feed"], $"{package}.*.nupkg").Single();
+        await ZipFile.ExtractToDirectoryAsync(file, Folder[package], Ct);
+        return Path.Combine(Folder[package], assembly);
     }
 
     /// <summary>Its only source is the feed; packages of others come from where this repository's own restore put them.</summary>
     private async Task<string> BuildAsync()
     {
-        await Feed.FillAsync(_folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Testing"]);
-        new OutsideProject("shop/Shop.csproj", "RocketAspire.Testing").Write(_folder, TestServerProgram);
-        var (code, output) = await Programs.RunAsync(_folder["shop"], null, "dotnet", "build", "-v", "q", "--nologo");
+        await Feed.FillAsync(Folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Testing"]);
+        new OutsideProject("shop/Shop.csproj", "RocketAspire.Testing").Write(Folder, TestServerProgram);
+        var (code, output) = await Programs.RunAsync(Folder["shop"], null, "dotnet", "build", "-v", "q", "--nologo");
         Assert.True(code == 0, output);
-        return _folder["shop/bin/Debug/net10.0/Shop.dll"];
+        return Folder["shop/bin/Debug/net10.0/Shop.dll"];
     }
 }

@@ -19,7 +19,7 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
         await cluster.StartAsync();
         await cluster.CreateTopicAsync(Topic, Queues);
         await using var producers = await Producers.StartAsync(
-            cluster.Topology, Topic, senders: 4, least: 0, TestContext.Current.CancellationToken);
+            cluster.Topology, Topic, senders: 4, least: 0, Ct);
         await MoreAsync(cluster, producers);
 
         await cluster.KillLeaderAsync();

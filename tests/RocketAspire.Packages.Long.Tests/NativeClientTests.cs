@@ -7,7 +7,7 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>A program that has the client as a package, published without a runtime that could compile or reflect at will.</summary>
-public sealed class NativeClientTests : IDisposable
+public sealed class NativeClientTests : TemporaryFolderCase
 {
     /// <summary>
     /// Passes an order through a handler with queues, one that pops, a batch handler and a receiver, and sends it on as a parcel.
@@ -86,15 +86,11 @@ public sealed class NativeClientTests : IDisposable
         internal sealed partial class Shop : JsonSerializerContext;
         """;
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_native_program_sends_and_receives()
     {
         Assert.SkipUnless(Programs.Has("clang") || Programs.Has("gcc"), "native programs need clang or gcc, which isn't installed");
-        await Feed.FillAsync(_folder, Feed.Client);
+        await Feed.FillAsync(Folder, Feed.Client);
         await PublishAsync("PublishAot", "true", "net10.0");
         await ForwardOrderAsync("1 broker, dynamic code: False");
     }
@@ -102,13 +98,13 @@ public sealed class NativeClientTests : IDisposable
     [Fact]
     public async Task The_manuals_command_packs_everything_and_a_program_for_NET_8_sends_and_receives()
     {
-        await Feed.CopySourcesAsync(_folder["source"]);
+        await Feed.CopySourcesAsync(Folder["source"]);
         var (code, output) = await Programs.RunAsync(
-            TimeSpan.FromMinutes(15), _folder.Path, null, "dotnet", "pack", "source/src", "-c", "Release", "-o", "feed", "-v", "q", "-m:1");
+            TimeSpan.FromMinutes(15), Folder.Path, null, "dotnet", "pack", "source/src", "-c", "Release", "-o", "feed", "-v", "q", "-m:1");
         Assert.True(code == 0, output);
-        var projects = File.ReadLines(_folder["source/src/Packages.slnf"]).Count(IsProject);
-        Assert.Equal(projects, Directory.GetFiles(_folder["feed"], $"*.{Feed.Version}.nupkg").Length);
-        Directory.Delete(_folder["source"], recursive: true);
+        var projects = File.ReadLines(Folder["source/src/Packages.slnf"]).Count(IsProject);
+        Assert.Equal(projects, Directory.GetFiles(Folder["feed"], $"*.{Feed.Version}.nupkg").Length);
+        Directory.Delete(Folder["source"], recursive: true);
         // .NET 8 may not be here; a later release runs the program with the assemblies of .NET 8.
         await PublishAsync("RollForward", "Major", "net8.0");
         await ForwardOrderAsync("1 broker, dynamic code: True");
@@ -133,21 +129,20 @@ public sealed class NativeClientTests : IDisposable
               <ItemGroup><PackageReference Include="Microsoft.Extensions.Hosting" Version="10.0.*" /></ItemGroup>
               """;
         new OutsideProject("Parcels.csproj", "RocketAspire.Client") { Framework = framework, More = more, UsesMachineSources = true }
-            .Write(_folder, Program);
+            .Write(Folder, Program);
         var (code, output) = await Programs.RunAsync(
-            _folder.Path, null, "dotnet",
-            "publish", "Parcels.csproj", "--use-current-runtime", "-o", _folder["published"], "-v", "q", "--nologo");
+            Folder.Path, null, "dotnet",
+            "publish", "Parcels.csproj", "--use-current-runtime", "-o", Folder["published"], "-v", "q", "--nologo");
         Assert.True(code == 0 && !output.Contains("warning", StringComparison.Ordinal), output);
     }
 
     private async Task ForwardOrderAsync(string lastLine)
     {
-        var cancellation = TestContext.Current.CancellationToken;
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: cancellation);
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         foreach (var topic in (string[])["Orders", "Paid", "Packed", "Labelled"])
-            await server.CreateTopicAsync(topic, cancellationToken: cancellation);
+            await server.CreateTopicAsync(topic, cancellationToken: Ct);
         var (code, output) = await Programs.RunAsync(
-            _folder.Path,
+            Folder.Path,
             new Dictionary<string, string>
             {
                 ["ConnectionStrings__rocketmq"] = server.ConnectionString,
@@ -157,11 +152,11 @@ public sealed class NativeClientTests : IDisposable
                 ["Aspire__RocketMQ__Client__ConsumeFromWhere"] = nameof(ConsumeFromWhere.FirstOffset),
                 ["Aspire__RocketMQ__Client__rocketmq__Subscriptions__0__Topic"] = "Orders",
             },
-            _folder["published/Parcels"]);
+            Folder["published/Parcels"]);
         Assert.True(code == 0 && output.Contains(lastLine, StringComparison.Ordinal), output);
-        var parcel = Assert.Single(await server.GetMessagesAsync("Parcels", cancellation));
+        var parcel = Assert.Single(await server.GetMessagesAsync("Parcels", Ct));
         Assert.Equal("a lamp, popped: True", Encoding.UTF8.GetString(parcel.Body.Span));
-        await server.WaitUntilConsumedAsync("Paid", "packers", cancellationToken: cancellation);
-        await server.WaitUntilConsumedAsync("Labelled", "drivers", cancellationToken: cancellation);
+        await server.WaitUntilConsumedAsync("Paid", "packers", cancellationToken: Ct);
+        await server.WaitUntilConsumedAsync("Labelled", "drivers", cancellationToken: Ct);
     }
 }

@@ -1,7 +1,5 @@
-using System.ComponentModel;
 using System.IO.Compression;
 using System.IO.Enumeration;
-using System.Reflection;
 using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 using RocketAspire.TestSupport;
@@ -61,29 +59,6 @@ public sealed class PackageContentTests(PackageContentTests.Unpacked unpacked) :
         });
     }
 
-    [Fact]
-    public void Code_completion_hides_no_type_of_the_protocol_that_the_API_for_applications_leads_to()
-    {
-        string[] packages = ["Client", "Client.Core", "Clusters", "Hosting", "Testing"];
-        var protocol = Assembly.Load("RocketAspire.Protocol");
-        var reached = packages.SelectMany(static name => Assembly.Load($"RocketAspire.{name}").GetExportedTypes()).ToHashSet();
-        var pending = new Queue<Type>(reached);
-        while (pending.TryDequeue(out var type))
-        {
-            foreach (var used in type.GetMembers().SelectMany(TestingPackageTests.TypesOf).SelectMany(Parts))
-            {
-                if (used.Assembly == protocol && reached.Add(used)) pending.Enqueue(used);
-            }
-        }
-
-        var hidden = protocol.GetExportedTypes().Where(static type => type.IsDefined(typeof(EditorBrowsableAttribute))).ToList();
-        Assert.NotEmpty(hidden);
-        Assert.Empty(hidden.Intersect(reached));
-    }
-
-    private static IEnumerable<Type> Parts(Type type) =>
-        type.GetElementType() is { } element ? Parts(element) : type.GenericTypeArguments.SelectMany(Parts).Append(type);
-
     private static bool IsOurs(string name) => name.StartsWith("RocketAspire.", StringComparison.Ordinal);
 
     private static IEnumerable<string> Libraries(string package) =>
@@ -106,7 +81,7 @@ public sealed class PackageContentTests(PackageContentTests.Unpacked unpacked) :
             foreach (var name in names)
             {
                 await ZipFile.ExtractToDirectoryAsync(
-                    _folder[$"feed/{name}.{Feed.Version}.nupkg"], _folder[$"unpacked/{name}"], TestContext.Current.CancellationToken);
+                    _folder[$"feed/{name}.{Feed.Version}.nupkg"], _folder[$"unpacked/{name}"], Ct);
             }
         }
 

@@ -6,17 +6,13 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>The packages work in a project outside this repository.</summary>
-public sealed class PackageTests : IDisposable
+public sealed class PackageTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task The_hosting_package_carries_the_server_and_tells_an_AppHost_where_it_is()
     {
-        await Feed.FillAsync(_folder, "RocketAspire.Hosting");
-        using var package = ZipFile.OpenRead(Directory.GetFiles(_folder["feed"], "RocketAspire.Hosting.*.nupkg").Single());
+        await Feed.FillAsync(Folder, "RocketAspire.Hosting");
+        using var package = ZipFile.OpenRead(Directory.GetFiles(Folder["feed"], "RocketAspire.Hosting.*.nupkg").Single());
         var names = package.Entries.Select(e => e.FullName).ToHashSet(StringComparer.Ordinal);
         foreach (
             var name in new[]
@@ -24,7 +20,6 @@ public sealed class PackageTests : IDisposable
                 "PACKAGE.md",
                 "build/RocketAspire.Hosting.targets",
                 "lib/net10.0/RocketAspire.Hosting.dll",
-                "lib/net10.0/RocketAspire.Operations.dll",
                 "lib/net10.0/RocketAspire.Production.dll",
                 "tools/server/RocketAspire.Server.dll",
                 "tools/server/RocketAspire.Server.runtimeconfig.json",
@@ -37,20 +32,21 @@ public sealed class PackageTests : IDisposable
         {
             Assert.Contains(name, names);
         }
-        await using var spec = await package.GetEntry("RocketAspire.Hosting.nuspec")!.OpenAsync(TestContext.Current.CancellationToken);
-        var metadata = (await XDocument.LoadAsync(spec, LoadOptions.None, TestContext.Current.CancellationToken)).Root!.Elements().Single();
+        await using var spec = await package.GetEntry("RocketAspire.Hosting.nuspec")!.OpenAsync(Ct);
+        var metadata = (await XDocument.LoadAsync(spec, LoadOptions.None, Ct)).Root!.Elements().Single();
         string Value(string name) => metadata.Elements().Single(e => e.Name.LocalName == name).Value;
         Assert.Equal(("Apache-2.0", "PACKAGE.md"), (Value("license"), Value("readme")));
         var needed = metadata.Descendants().Where(e => e.Name.LocalName == "dependency").Select(e => (string?)e.Attribute("id")).ToList();
         Assert.Contains("RocketAspire.Client", needed);
+        Assert.Contains("RocketAspire.Clusters", needed);
         Assert.DoesNotContain("RocketAspire.Server", needed);
     }
 
     [Fact]
     public async Task The_clusters_package_carries_the_admin_operations()
     {
-        await Feed.FillAsync(_folder, "RocketAspire.Clusters");
-        using var package = ZipFile.OpenRead(Directory.GetFiles(_folder["feed"], "RocketAspire.Clusters.*.nupkg").Single());
+        await Feed.FillAsync(Folder, "RocketAspire.Clusters");
+        using var package = ZipFile.OpenRead(Directory.GetFiles(Folder["feed"], "RocketAspire.Clusters.*.nupkg").Single());
         Assert.NotNull(package.GetEntry("lib/net10.0/RocketAspire.Operations.dll"));
     }
 
@@ -60,12 +56,12 @@ public sealed class PackageTests : IDisposable
         var names = PackableProjects();
         Assert.Contains("RocketAspire.Hosting", names);
         Assert.True(names.Remove(Feed.Templates), "the solution doesn't pack the templates");
-        await Feed.FillAsync(_folder, names);
+        await Feed.FillAsync(Folder, names);
         await Assert.AllAsync(names, async name =>
         {
-            var package = _folder[$"feed/{name}.{Feed.Version}.nupkg"];
-            await ZipFile.ExtractToDirectoryAsync(package, _folder[name], TestContext.Current.CancellationToken);
-            var files = Directory.GetFiles(_folder[name], "*", SearchOption.AllDirectories);
+            var package = Folder[$"feed/{name}.{Feed.Version}.nupkg"];
+            await ZipFile.ExtractToDirectoryAsync(package, Folder[name], Ct);
+            var files = Directory.GetFiles(Folder[name], "*", SearchOption.AllDirectories);
             var assemblies = files.Where(static path => Path.GetExtension(path) is ".dll" or ".exe").ToList();
             Assert.NotEmpty(assemblies);
             Assert.DoesNotContain(assemblies, static path => !AssemblyFile.IsPortable(path));
@@ -76,10 +72,10 @@ public sealed class PackageTests : IDisposable
     [Fact]
     public async Task The_core_of_the_client_needs_no_host()
     {
-        await Feed.FillAsync(_folder, ["RocketAspire.Client.Core"]);
-        using var package = ZipFile.OpenRead(_folder[$"feed/RocketAspire.Client.Core.{Feed.Version}.nupkg"]);
-        await using var spec = await package.GetEntry("RocketAspire.Client.Core.nuspec")!.OpenAsync(TestContext.Current.CancellationToken);
-        var needed = (await XDocument.LoadAsync(spec, LoadOptions.None, TestContext.Current.CancellationToken)).Descendants()
+        await Feed.FillAsync(Folder, ["RocketAspire.Client.Core"]);
+        using var package = ZipFile.OpenRead(Folder[$"feed/RocketAspire.Client.Core.{Feed.Version}.nupkg"]);
+        await using var spec = await package.GetEntry("RocketAspire.Client.Core.nuspec")!.OpenAsync(Ct);
+        var needed = (await XDocument.LoadAsync(spec, LoadOptions.None, Ct)).Descendants()
             .Where(static element => element.Name.LocalName == "dependency").Select(static element => (string)element.Attribute("id")!);
         Assert.Equal(["K4os.Compression.LZ4.Streams", "Polly.Core", "RocketAspire.Remoting", "ZstdSharp.Port"], needed.Order());
     }

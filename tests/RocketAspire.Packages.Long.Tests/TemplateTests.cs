@@ -4,28 +4,24 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>The solution that <c>dotnet new rocketaspire</c> creates from the packages, in a folder with blanks.</summary>
-public sealed class TemplateTests : IDisposable
+public sealed class TemplateTests : TemporaryFolderCase
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
-    private readonly TemporaryFolder _folder = new();
-
-    private string Solution => _folder["my projects/new solution"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Solution => Folder["my projects/new solution"];
 
     [Theory]
     [InlineData("24h my-shop.Web")]
     [InlineData("Order")]
     public async Task A_new_solution_builds_without_warnings(string name)
     {
-        await Feed.FillAsync(_folder, Feed.Starter);
+        await Feed.FillAsync(Folder, Feed.Starter);
         await File.WriteAllTextAsync(
-            _folder["nuget.config"], """<configuration><packageSources><add key="feed" value="feed" /></packageSources></configuration>""",
-            TestContext.Current.CancellationToken);
-        string[] hive = ["--debug:custom-hive", _folder["templates"]];
-        await DotnetAsync(_folder.Path, ["new", "install", _folder[$"feed/{Feed.Templates}.{Feed.Version}.nupkg"], .. hive]);
-        await DotnetAsync(_folder.Path, ["new", "rocketaspire", "-n", name, "-o", Solution, "--no-update-check", .. hive]);
+            Folder["nuget.config"], """<configuration><packageSources><add key="feed" value="feed" /></packageSources></configuration>""",
+            Ct);
+        string[] hive = ["--debug:custom-hive", Folder["templates"]];
+        await DotnetAsync(Folder.Path, ["new", "install", Folder[$"feed/{Feed.Templates}.{Feed.Version}.nupkg"], .. hive]);
+        await DotnetAsync(Folder.Path, ["new", "rocketaspire", "-n", name, "-o", Solution, "--no-update-check", .. hive]);
         var ignored = File.ReadAllLines(Path.Combine(Solution, ".gitignore"));
         Assert.Contains(".env.*", ignored);
         Assert.Contains("values.*.yaml", ignored);
@@ -34,7 +30,7 @@ public sealed class TemplateTests : IDisposable
 
     private async Task<string> DotnetAsync(string folder, params string[] args)
     {
-        var (code, output) = await Programs.RunAsync(Limit, folder, NewUser.Variables(_folder), "dotnet", args);
+        var (code, output) = await Programs.RunAsync(Limit, folder, NewUser.Variables(Folder), "dotnet", args);
         Assert.True(code == 0, output);
         return output;
     }

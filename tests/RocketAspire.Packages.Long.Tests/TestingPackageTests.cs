@@ -12,8 +12,6 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
 {
     private readonly TemporaryFolder _folder = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]
@@ -87,7 +85,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
         Assert.DoesNotContain(spoken, name => !name.StartsWith("System.", StringComparison.Ordinal) && !released.Contains(name));
     }
 
-    internal static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
+    private static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
     {
         MethodInfo method => [method.ReturnType, .. method.GetParameters().Select(static parameter => parameter.ParameterType)],
         ConstructorInfo constructor => constructor.GetParameters().Select(static parameter => parameter.ParameterType),

@@ -101,7 +101,7 @@ public sealed partial class TutorialTests : IDisposable
             var isAccepted = run.OutputAndErrors.Contains("\"state\":\"accepted\"", StringComparison.Ordinal);
             Assert.True(
                 isAccepted && since.Elapsed < TimeSpan.FromMinutes(1), $"{command}\n{run.OutputAndErrors}\n{_appHost?.OutputAndErrors}");
-            await Task.Delay(200, TestContext.Current.CancellationToken);
+            await Task.Delay(200, Ct);
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{since.Elapsed.TotalSeconds,6:0.0} s  {command}");

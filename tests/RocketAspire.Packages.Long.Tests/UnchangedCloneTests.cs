@@ -4,12 +4,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>New warnings and a newer .NET come without a commit, and must not stop a user.</summary>
-public sealed class UnchangedCloneTests : IDisposable
+public sealed class UnchangedCloneTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     /// <summary>NuGet's audit and the compiler both follow this property.</summary>
     [Theory]
     [InlineData("", "false")]
@@ -42,13 +38,13 @@ public sealed class UnchangedCloneTests : IDisposable
     [InlineData("10.0.7", "10.0.7")]
     public async Task A_newer_SDK_precompiles_for_the_runtime_that_the_programs_choose(string chosen, string otherRuntime)
     {
-        Directory.CreateDirectory(_folder["packs"]);
-        Directory.CreateDirectory(_folder["shared/Microsoft.AspNetCore.App/11.0.1"]);
-        Directory.CreateDirectory(_folder[$"shared/Microsoft.AspNetCore.App/{otherRuntime}"]);
+        Directory.CreateDirectory(Folder["packs"]);
+        Directory.CreateDirectory(Folder["shared/Microsoft.AspNetCore.App/11.0.1"]);
+        Directory.CreateDirectory(Folder[$"shared/Microsoft.AspNetCore.App/{otherRuntime}"]);
         var sdk = new Dictionary<string, string>
         {
             ["BundledNETCoreAppPackageVersion"] = "11.0.1",
-            ["NetCoreTargetingPackRoot"] = _folder["packs"],
+            ["NetCoreTargetingPackRoot"] = Folder["packs"],
         };
 
         Assert.Equal(chosen, await PropertyAsync("src/RocketAspire.Hosting/build/package/Precompiler.targets", "_PrecompilerVersion", sdk));

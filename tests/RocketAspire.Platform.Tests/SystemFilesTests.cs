@@ -2,35 +2,31 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Platform.Tests;
 
-public sealed class SystemFilesTests : IDisposable
+public sealed class SystemFilesTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
     private static SystemFiles Files => SystemFiles.Current;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_file_is_replaced_although_a_scanner_reads_it_for_a_moment()
     {
-        File.WriteAllText(_folder["state"], "old");
-        File.WriteAllText(_folder["state.tmp"], "new");
+        File.WriteAllText(Folder["state"], "old");
+        File.WriteAllText(Folder["state.tmp"], "new");
 
-        await WhileOpenAsync(_folder["state"], () => Files.Replace(_folder["state.tmp"], _folder["state"]));
+        await WhileOpenAsync(Folder["state"], () => Files.Replace(Folder["state.tmp"], Folder["state"]));
 
-        Assert.Equal("new", File.ReadAllText(_folder["state"]));
+        Assert.Equal("new", File.ReadAllText(Folder["state"]));
     }
 
     [Fact]
     public void A_user_saves_a_file_while_a_server_reads_it_and_the_server_reads_it_while_the_editor_has_it_open()
     {
-        File.WriteAllText(_folder["rules"], "old");
+        File.WriteAllText(Folder["rules"], "old");
 
-        using (EditedFile.Open(_folder["rules"])) File.WriteAllText(_folder["rules"], "new");
-        using var editor = new FileStream(_folder["rules"], FileMode.Open, FileAccess.Write, FileShare.Read);
+        using (EditedFile.Open(Folder["rules"])) File.WriteAllText(Folder["rules"], "new");
+        using var editor = new FileStream(Folder["rules"], FileMode.Open, FileAccess.Write, FileShare.Read);
 
-        Assert.Equal("new", EditedFile.ReadText(_folder["rules"]));
-        Assert.Equal("new"u8.ToArray(), EditedFile.ReadBytes(_folder["rules"]));
+        Assert.Equal("new", EditedFile.ReadText(Folder["rules"]));
+        Assert.Equal("new"u8.ToArray(), EditedFile.ReadBytes(Folder["rules"]));
     }
 
     [Fact]
@@ -42,33 +38,33 @@ public sealed class SystemFilesTests : IDisposable
             return;
         }
 
-        File.WriteAllText(_folder["old"], "");
-        File.SetUnixFileMode(_folder["old"], (UnixFileMode)0b110_110_110);
+        File.WriteAllText(Folder["old"], "");
+        File.SetUnixFileMode(Folder["old"], (UnixFileMode)0b110_110_110);
 
-        Files.CreatePrivateFile(_folder["new"], modeOf: _folder["old"]).Dispose();
+        Files.CreatePrivateFile(Folder["new"], modeOf: Folder["old"]).Dispose();
 
-        Assert.Equal((UnixFileMode)0b110_110_110, File.GetUnixFileMode(_folder["new"]));
+        Assert.Equal((UnixFileMode)0b110_110_110, File.GetUnixFileMode(Folder["new"]));
     }
 
     [Fact]
     public async Task A_folder_is_deleted_although_a_scanner_reads_a_file_in_it_for_a_moment()
     {
-        Directory.CreateDirectory(_folder["queue"]);
-        File.WriteAllText(_folder["queue/0"], "");
+        Directory.CreateDirectory(Folder["queue"]);
+        File.WriteAllText(Folder["queue/0"], "");
 
-        await WhileOpenAsync(_folder["queue/0"], () => Files.DeleteFolder(_folder["queue"]));
+        await WhileOpenAsync(Folder["queue/0"], () => Files.DeleteFolder(Folder["queue"]));
 
-        Assert.False(Directory.Exists(_folder["queue"]));
+        Assert.False(Directory.Exists(Folder["queue"]));
     }
 
     [Fact]
     public void Replacing_by_a_missing_file_fails() =>
-        Assert.Throws<FileNotFoundException>(() => Files.Replace(_folder["none"], _folder["state"]));
+        Assert.Throws<FileNotFoundException>(() => Files.Replace(Folder["none"], Folder["state"]));
 
     [Fact]
     public void A_folder_tells_the_room_of_its_disk()
     {
-        var room = Files.RoomOf(_folder.Path);
+        var room = Files.RoomOf(Folder.Path);
 
         Assert.InRange(room.AvailableBytes, 1, room.TotalBytes);
     }

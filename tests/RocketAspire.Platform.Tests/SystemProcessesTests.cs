@@ -7,8 +7,6 @@ public sealed class SystemProcessesTests
 {
     private static SystemProcesses Processes => SystemProcesses.Current;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_process_that_was_paused_twice_is_silent_until_one_resume()
     {

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -8,12 +9,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Long.Tests;
 
-/// <summary>What admin tools see of clients behind a proxy, and what they can ask of them.</summary>
 public sealed class ConsumerViewTests(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly ProxyCluster _cluster = shared.Cluster;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_consumer_is_in_its_groups_connections_until_it_goes_and_shares_out_no_queues()

@@ -31,13 +31,13 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
         using var caller = new Caller(cluster.Proxy);
         await cluster.KillAsync("broker-a");
         await Eventually.TrueAsync("the name server to miss it", async () =>
-            (await cluster.Admin.GetClusterInfoAsync(ProxyCluster.Ct)).BrokerAddrTable["broker-a"].MasterAddress is null);
+            (await cluster.Admin.GetClusterInfoAsync(Ct)).BrokerAddrTable["broker-a"].MasterAddress is null);
 
         await caller.SentAsync(
             Caller.Text("Born", "1", static system => (system.MessageType, system.MessageGroup) = (MessageType.Fifo, "g"))
         );
 
-        var configs = (await cluster.Admin.Topics.ListAsync(ProxyCluster.Ct)).Single(static topic => topic.Name == "Born").Configs;
+        var configs = (await cluster.Admin.Topics.ListAsync(Ct)).Single(static topic => topic.Name == "Born").Configs;
         Assert.Equal("FIFO", configs["broker-b"].Attributes!["message.type"]);
     }
 

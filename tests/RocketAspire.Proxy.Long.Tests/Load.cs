@@ -67,7 +67,6 @@ internal sealed class Load : IAsyncDisposable
                 }
             }));
 
-    /// <summary>Receives and acknowledges.</summary>
     public void StartReceiver(string topic, string group) =>
         _receivers.Add(
             Task.Run(async () =>

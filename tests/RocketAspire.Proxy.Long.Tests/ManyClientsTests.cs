@@ -5,13 +5,10 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Long.Tests;
 
-/// <summary>Clients that wait, and clients that are gone without a word.</summary>
 public sealed class ManyClientsTests(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private const int Clients = 400;
     private readonly ProxyCluster _cluster = shared.Cluster;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Waiting_clients_hold_no_threads_and_others_are_served()

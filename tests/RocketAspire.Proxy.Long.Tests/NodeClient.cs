@@ -12,7 +12,6 @@ internal sealed class NodeClient(string folder) : IDisposable
     public void Start(string script, object options) =>
         _node = new(new ProcessStartInfo("node", [script, JsonSerializer.Serialize(options)]) { WorkingDirectory = folder });
 
-    /// <summary>Waits for a line that says that so many were sent.</summary>
     public Task SentAsync(int count) => _node!.PrintsAsync(
         $"a count of {count} sent messages",
         () => _node.OutputLines.Any(line => int.TryParse(line, out var sent) && sent >= count),

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
@@ -38,7 +38,7 @@ public sealed class AccessTests : IAsyncLifetime
                 topicPerms: [Open=PUB|SUB, ReadOnly=SUB]
                 groupPerms: [Friends=SUB]
             """,
-            ProxyCluster.Ct
+            Ct
         );
         _accounts = AclV1Accounts.Open(
             new AclOptions(_folder.Path, path, Path.Combine(_folder.Path, "conf", "acl")),
@@ -63,13 +63,13 @@ public sealed class AccessTests : IAsyncLifetime
                     WriteQueueNums = 1,
                 },
                 null,
-                ProxyCluster.Ct
+                Ct
             );
         }
         foreach (var topic in new[] { "Open", "ReadOnly", "Closed" })
         {
             await Eventually.TrueAsync($"a route for {topic}", async () =>
-                await _cluster.Admin.GetRouteAsync(topic, ProxyCluster.Ct) is not null
+                await _cluster.Admin.GetRouteAsync(topic, Ct) is not null
             );
         }
     }
@@ -155,7 +155,7 @@ public sealed class AccessTests : IAsyncLifetime
         using var user = Client("AppUser", Secret);
         var (refused, answer) = await user.TellAsync(Caller.Producer("Open", "Closed"));
         Refused("No default permission for topic:Closed", answer.Status);
-        var end = await Assert.ThrowsAsync<RpcException>(() => refused.ResponseStream.MoveNext(ProxyCluster.Ct));
+        var end = await Assert.ThrowsAsync<RpcException>(() => refused.ResponseStream.MoveNext(Ct));
         Assert.Equal((StatusCode.PermissionDenied, "No default permission for topic:Closed"), (end.StatusCode, end.Status.Detail));
         var (stream, welcome) = await user.TellAsync(Caller.Consumer("Friends", "Open"));
         Assert.Equal(Code.Ok, welcome.Status.Code);
@@ -172,8 +172,8 @@ public sealed class AccessTests : IAsyncLifetime
         Refused("No default permission for topic:Closed", (await user.SendAsync(Caller.Text("Closed", "no"))).Status);
 
         // From now on the official clients name that topic in their settings.
-        await stream.RequestStream.WriteAsync(new() { Settings = Caller.Producer("Open", "Closed") }, ProxyCluster.Ct);
-        Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct));
+        await stream.RequestStream.WriteAsync(new() { Settings = Caller.Producer("Open", "Closed") }, Ct);
+        Assert.True(await stream.ResponseStream.MoveNext(Ct));
         Assert.Equal(Code.Ok, stream.ResponseStream.Current.Status.Code);
         Assert.Equal("Open", Assert.Single(stream.ResponseStream.Current.Settings.Publishing.Topics).Name);
         Refused("No default permission for topic:Closed", (await user.SendAsync(Caller.Text("Closed", "no"))).Status);

@@ -52,7 +52,7 @@ internal sealed class Caller : IDisposable
     {
         var headers = new Metadata { { "x-mq-client-version", Version }, { "x-mq-language", "DOT_NET" } };
         if (_clientId is not null) headers.Add("x-mq-client-id", _clientId);
-        return new(Sign?.Invoke(headers) ?? headers, DateTime.UtcNow.AddSeconds(seconds), TestContext.Current.CancellationToken);
+        return new(Sign?.Invoke(headers) ?? headers, DateTime.UtcNow.AddSeconds(seconds), Ct);
     }
 
     public static Resource Named(string name) => new() { Name = name };
@@ -73,7 +73,6 @@ internal sealed class Caller : IDisposable
     public async Task<SendMessageResponse> SendAsync(params Message[] messages) =>
         await Service.SendMessageAsync(new SendMessageRequest { Messages = { messages } }, Options());
 
-    /// <summary>Sends and insists that all were stored.</summary>
     public async Task<SendResultEntry[]> SentAsync(params Message[] messages)
     {
         var response = await SendAsync(messages);
@@ -104,7 +103,7 @@ internal sealed class Caller : IDisposable
         Status? status = null;
         var messages = new List<Message>();
         var hasTime = false;
-        await foreach (var part in call.ResponseStream.ReadAllAsync(TestContext.Current.CancellationToken))
+        await foreach (var part in call.ResponseStream.ReadAllAsync(Ct))
         {
             if (part.ContentCase == ReceiveMessageResponse.ContentOneofCase.Status) status = part.Status;
             else if (part.ContentCase == ReceiveMessageResponse.ContentOneofCase.Message) messages.Add(part.Message);
@@ -114,7 +113,6 @@ internal sealed class Caller : IDisposable
         return (status!, messages, hasTime);
     }
 
-    /// <summary>Receives until so many have come.</summary>
     public async Task<List<Message>> ReceivedAsync(string topic, string group, int count, Action<ReceiveMessageRequest>? change = null)
     {
         var all = new List<Message>();
@@ -146,7 +144,7 @@ internal sealed class Caller : IDisposable
     {
         var stream = Service.Telemetry(Options(60));
         await stream.RequestStream.WriteAsync(new TelemetryCommand { Settings = settings });
-        Assert.True(await stream.ResponseStream.MoveNext(TestContext.Current.CancellationToken), "the stream ended without an answer");
+        Assert.True(await stream.ResponseStream.MoveNext(Ct), "the stream ended without an answer");
         return (stream, stream.ResponseStream.Current);
     }
 

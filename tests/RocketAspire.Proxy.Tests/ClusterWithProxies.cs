@@ -2,15 +2,13 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Tests;
 
-/// <summary>A local cluster with proxies in this process.</summary>
 internal abstract class ClusterWithProxies<TNode> : IAsyncDisposable
     where TNode : ILocalNode
 {
@@ -25,8 +23,6 @@ internal abstract class ClusterWithProxies<TNode> : IAsyncDisposable
         Connection = new RocketMQConnection(new() { NameServers = [NameServers], Credentials = credentials }, NullLoggerFactory.Instance);
         Admin = new RocketMQAdmin(Connection);
     }
-
-    public static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public string NameServers => Nodes.Topology.NameServerList;
 
@@ -75,7 +71,6 @@ internal abstract class ClusterWithProxies<TNode> : IAsyncDisposable
         return topic;
     }
 
-    /// <summary>A new group.</summary>
     public async Task<string> GroupAsync(Func<SubscriptionGroupConfig, SubscriptionGroupConfig>? change = null)
     {
         var config = new SubscriptionGroupConfig { GroupName = $"Proxy-{Guid.NewGuid():N}" };

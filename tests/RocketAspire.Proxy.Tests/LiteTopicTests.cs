@@ -125,7 +125,7 @@ public sealed class LiteTopicTests(SharedCluster shared)
         using var otherTelemetry = other;
         await SyncAsync(first, topic, group, LiteSubscriptionAction.PartialAdd, "anna");
         await SyncAsync(second, topic, group, LiteSubscriptionAction.PartialAdd, "anna");
-        Assert.True(await stream.ResponseStream.MoveNext(TestContext.Current.CancellationToken));
+        Assert.True(await stream.ResponseStream.MoveNext(Ct));
         Assert.Equal("anna", stream.ResponseStream.Current.NotifyUnsubscribeLiteCommand.LiteTopic);
     }
 

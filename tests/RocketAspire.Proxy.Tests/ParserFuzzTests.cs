@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.IO.Pipelines;
 using System.Net;
 using Google.Protobuf;
+using RocketAspire.Client;
 using RocketAspire.Client.Popping;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;

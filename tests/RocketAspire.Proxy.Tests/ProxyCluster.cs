@@ -1,5 +1,6 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;

@@ -1,5 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Proxy.V2;
 using RocketAspire.TestSupport;
@@ -120,10 +120,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
             caller.Options()
         );
         Assert.Equal(Code.Ok, response.Status.Code);
-        await Eventually.TrueAsync("a dead letter", async () =>
-            (await _cluster.Admin.Topics.GetStatusAsync(TopicNames.Dlq(group), ProxyCluster.Ct)).Sum(static queue => queue.Value.MaxOffset)
-            == 1
-        );
+        await Eventually.TrueAsync("a dead letter", async () => await DeadLettersAsync(group) == 1);
     }
 
     [Fact]
@@ -134,7 +131,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         var group = await _cluster.GroupAsync(static config => config with { RetryMaxTimes = 0, ConsumeMessageOrderly = true });
         // The broker refuses every send-back of a group whose retry topic is read-only.
         await _cluster.Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig { TopicName = TopicNames.Retry(group), Perm = PermName.Read }, null, ProxyCluster.Ct);
+            new TopicConfig { TopicName = TopicNames.Retry(group), Perm = PermName.Read }, null, Ct);
         await caller.SentAsync(Caller.Text(topic, "poison"));
         var got = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
         Assert.Equal(Code.Ok, (await ChangeAsync(caller, topic, group, got, 1)).Status.Code);
@@ -160,9 +157,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         {
             var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive(topic, group));
             Assert.Equal((Code.MessageNotFound, 0), (status.Code, messages.Count));
-            return (await _cluster.Admin.Topics.GetStatusAsync(TopicNames.Dlq(group), ProxyCluster.Ct)).Sum(static queue =>
-                    queue.Value.MaxOffset
-                ) == 1;
+            return await DeadLettersAsync(group) == 1;
         });
     }
 
@@ -271,12 +266,15 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
                 request.LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(15))
             )
         );
-        await Task.WhenAny(waiting, Task.Delay(300, ProxyCluster.Ct));
+        await Task.WhenAny(waiting, Task.Delay(300, Ct));
         Assert.False(waiting.IsCompleted);
         await caller.SentAsync(Caller.Text(topic, "now"));
         var (status, messages, hasTime) = await waiting;
         Assert.Equal((Code.Ok, true, "now"), (status.Code, hasTime, Assert.Single(messages).Body.ToStringUtf8()));
     }
+
+    private async Task<long> DeadLettersAsync(string group) =>
+        (await _cluster.Admin.Topics.GetStatusAsync(TopicNames.Dlq(group), Ct)).Sum(static queue => queue.Value.MaxOffset);
 
     private static ProxyOptions WithShortPolls(ProxyOptions options) =>
         options with { Limits = new() { MinPollingTime = Second, MaxPollingTime = Second } };

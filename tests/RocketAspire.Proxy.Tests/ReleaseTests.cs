@@ -5,7 +5,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Tests;
 
-/// <summary>The gRPC port with <see cref="ProxyOptions.BehaveLike"/>.</summary>
 public sealed class ReleaseTests(SharedCluster shared)
 {
     private readonly ProxyCluster _cluster = shared.Cluster;
@@ -40,7 +39,7 @@ public sealed class ReleaseTests(SharedCluster shared)
         using var told = stream;
         // The broker's check may overtake the answer to the settings.
         while (stream.ResponseStream.Current.RecoverOrphanedTransactionCommand is null)
-            Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct), "the stream ended");
+            Assert.True(await stream.ResponseStream.MoveNext(Ct), "the stream ended");
         Assert.Equal(half.MessageId, stream.ResponseStream.Current.RecoverOrphanedTransactionCommand.TransactionId);
         Assert.Equal(Code.Ok, await EndAsync(caller, topic, half.TransactionId, TransactionResolution.Commit));
     }

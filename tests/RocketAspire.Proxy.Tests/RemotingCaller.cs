@@ -1,6 +1,7 @@
 using System.Text;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -59,10 +60,10 @@ internal sealed class RemotingCaller : IAsyncDisposable
         [.. MessageRecordCodec.DecodeAll(pulled.Body).Select(static record => Encoding.UTF8.GetString(record.Body.Span))];
 
     public async Task<RemotingCommand> AskAsync(int code, ExtFields? fields = null, byte[]? body = null, TimeSpan? timeout = null) =>
-        await _client.InvokeAsync(Address, RemotingCommand.CreateRequest(code, fields, body), timeout ?? Eventually.Limit, ProxyCluster.Ct);
+        await _client.InvokeAsync(Address, RemotingCommand.CreateRequest(code, fields, body), timeout ?? Eventually.Limit, Ct);
 
     public async Task TellAsync(int code, ExtFields fields, byte[]? body = null) =>
-        await _client.SendOnewayAsync(Address, RemotingCommand.CreateRequest(code, fields, body), Eventually.Limit, ProxyCluster.Ct);
+        await _client.SendOnewayAsync(Address, RemotingCommand.CreateRequest(code, fields, body), Eventually.Limit, Ct);
 
     public Task<RemotingCommand> RouteAsync(string topic) =>
         AskAsync(RequestCode.GetRouteinfoByTopic, new TopicRequestHeader(topic).ToExtFields());

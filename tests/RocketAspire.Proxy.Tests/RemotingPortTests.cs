@@ -1,17 +1,15 @@
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.V2;
 using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Tests;
 
-/// <summary>The port itself, its routes and the choice of the broker.</summary>
 public sealed class RemotingPortTests(SharedCluster shared)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(500);
@@ -42,7 +40,7 @@ public sealed class RemotingPortTests(SharedCluster shared)
     [Fact]
     public async Task Our_client_sends_to_the_address_at_which_it_reached_the_proxy()
     {
-        var (topic, ct) = (await _cluster.TopicAsync("NORMAL"), ProxyCluster.Ct);
+        var (topic, ct) = (await _cluster.TopicAsync("NORMAL"), Ct);
         using var tunnel = new TcpListener(IPAddress.Loopback, 0);
         tunnel.Start();
         var passed = PassAsync();
@@ -132,7 +130,7 @@ public sealed class RemotingPortTests(SharedCluster shared)
         Assert.Equal(ResponseCode.TopicNotExist, (await slow.RouteAsync(topic)).Code);
         Assert.Equal(ResponseCode.TopicNotExist, (await quick.RouteAsync(topic)).Code);
 
-        await _cluster.Admin.Topics.CreateOrUpdateAsync(new TopicConfig { TopicName = topic }, null, ProxyCluster.Ct);
+        await _cluster.Admin.Topics.CreateOrUpdateAsync(new TopicConfig { TopicName = topic }, null, Ct);
 
         await Eventually.TrueAsync("the route", async () => (await quick.RouteAsync(topic)).Code == ResponseCode.Success);
         Assert.Equal(ResponseCode.TopicNotExist, (await slow.RouteAsync(topic)).Code);

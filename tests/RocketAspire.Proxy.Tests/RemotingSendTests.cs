@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -139,7 +140,7 @@ public sealed class RemotingSendTests(SharedCluster shared) : IAsyncDisposable
         var early = await producer.AskAsync(RequestCode.EndTransaction, RemotingCaller.At(commit.ToExtFields()));
 
         Assert.Equal(ResponseCode.Success, early.Code);
-        var check = await producer.Received.ReadAsync(ProxyCluster.Ct).AsTask().WaitAsync(Eventually.Limit, ProxyCluster.Ct);
+        var check = await producer.Received.ReadAsync(Ct).AsTask().WaitAsync(Eventually.Limit, Ct);
         Assert.Equal(0, await producer.MaxOffsetAsync(topic));
         Assert.Equal((topic, null, null), (check.ExtFields["topic"], check.ExtFields["bname"], check.ExtFields["offsetMsgId"]));
         Assert.Equal("half", Encoding.UTF8.GetString(MessageRecordCodec.DecodeAll(check.Body)[0].Body.Span));

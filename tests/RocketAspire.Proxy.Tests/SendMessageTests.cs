@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using RocketAspire.Client;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Proxy.V2;
@@ -108,7 +109,7 @@ public sealed class SendMessageTests(SharedCluster shared)
         IReadOnlyList<(int Queue, long Max)> used = [];
         await Eventually.TrueAsync("all six to be in queues", async () =>
         {
-            var status = await _cluster.Admin.Topics.GetStatusAsync(topic, ProxyCluster.Ct);
+            var status = await _cluster.Admin.Topics.GetStatusAsync(topic, Ct);
             used =
             [
                 .. status
@@ -129,7 +130,7 @@ public sealed class SendMessageTests(SharedCluster shared)
         foreach (var priority in new[] { 1, 7, 5 })
             await caller.SentAsync(Caller.Text(topic, $"{priority}", system => system.Priority = priority));
         await Eventually.TrueAsync("all three to be in queues", async () =>
-            (await _cluster.Admin.Topics.GetStatusAsync(topic, ProxyCluster.Ct)).Sum(static queue => queue.Value.MaxOffset) == 3
+            (await _cluster.Admin.Topics.GetStatusAsync(topic, Ct)).Sum(static queue => queue.Value.MaxOffset) == 3
         );
         foreach (var priority in new[] { 7, 5, 1 })
         {
@@ -191,7 +192,7 @@ public sealed class SendMessageTests(SharedCluster shared)
             var topic = $"Born-{Guid.NewGuid():N}";
             // Those that come together make one topic.
             await Task.WhenAll(Enumerable.Range(0, 4).Select(i => caller.SentAsync(Caller.Text(topic, $"{i}", change))));
-            var config = (await _cluster.Admin.Topics.ListAsync(ProxyCluster.Ct)).Single(found => found.Name == topic).Configs["broker-a"];
+            var config = (await _cluster.Admin.Topics.ListAsync(Ct)).Single(found => found.Name == topic).Configs["broker-a"];
             Assert.Equal(kind, config.Attributes?.GetValueOrDefault("message.type"));
             var other = await caller.SendAsync(Caller.Text(topic, "another kind", kind == "FIFO" ? kinds[2].Change : kinds[1].Change));
             Assert.Equal(Code.MessagePropertyConflictWithType, other.Status.Code);
@@ -231,14 +232,14 @@ public sealed class SendMessageTests(SharedCluster shared)
         );
         Assert.Equal(Code.MessagePropertyConflictWithType, normal.Status.Code);
 
-        var config = new Protocol.Bodies.TopicConfig
+        var config = new TopicConfig
         {
             TopicName = topic,
             ReadQueueNums = 1,
             WriteQueueNums = 1,
             Attributes = new(StringComparer.Ordinal) { ["message.type"] = "NORMAL" },
         };
-        await _cluster.Admin.Topics.CreateOrUpdateAsync(config, null, ProxyCluster.Ct);
+        await _cluster.Admin.Topics.CreateOrUpdateAsync(config, null, Ct);
         await Eventually.TrueAsync("the new kind to count", async () =>
             (await caller.SendAsync(Caller.Text(topic, "plain"))).Status.Code == Code.Ok
         );

@@ -14,8 +14,6 @@ public sealed class SeveralProxiesTests(SharedCluster shared)
     private const byte Reset = 3;
     private static readonly byte[] Preface = Encoding.ASCII.GetBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_call_to_several_hosts_is_answered()
     {

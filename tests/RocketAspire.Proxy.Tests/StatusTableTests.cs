@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Proxy.V2;
 using Status = RocketAspire.Proxy.V2.Status;
 using Timestamp = Google.Protobuf.WellKnownTypes.Timestamp;
@@ -69,7 +69,14 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
         Assert.Equal(Code.IllegalTopic, (await caller.SendAsync(Caller.Text("", "x"))).Status.Code);
     }
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+    [Fact]
+    public async Task A_body_that_only_the_broker_refuses_is_a_bad_request_with_its_reason()
+    {
+        using var caller = new Caller(await _cluster.StartProxyAsync(static options => options with { MaxMessageBytes = 8_000_000 }));
+        var status = (await caller.SendAsync(Caller.Text(await _cluster.TopicAsync(), new string('x', 5_000_000)))).Status;
+        Assert.Equal(Code.BadRequest, status.Code);
+        Assert.Contains("maxMessageSize is 4194304", status.Message, StringComparison.Ordinal);
+    }
 
     private static string Folder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 
@@ -159,6 +166,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
             ("a property with a control character", static m => m.UserProperties["a"] = "\u0002"),
             ("too many properties", static m => { for (var i = 0; i < 129; i++) m.UserProperties[$"p{i}"] = "x"; }),
             ("too large properties", static m => m.UserProperties["p"] = new string('x', 16 * 1024)),
+            ("a long trace context", static m => m.SystemProperties.TraceContext = new string('x', 40_000)),
             ("a delay of two days", static m => m.SystemProperties.DeliveryTimestamp = Timestamp.FromDateTime(DateTime.UtcNow.AddDays(2))),
             ("an ordered message to a normal topic", static m => m.SystemProperties.MessageGroup = "g"),
             ("a timed message to a normal topic", static m =>
@@ -180,6 +188,9 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
         yield return ("SendMessage", "no message", async () => (await caller.SendAsync()).Status);
         yield return ("SendMessage", "messages of two topics", async () =>
             (await caller.SendAsync(Caller.Text(Topic, "x"), Caller.Text("Other", "x"))).Status
+        );
+        yield return ("SendMessage", "messages that are too large together", async () =>
+            (await caller.SendAsync([.. Enumerable.Repeat(Caller.Text(Topic, new string('x', 4_000_000)), 5)])).Status
         );
         yield return ("EndTransaction", "no id", async () =>
             (await caller.Service.EndTransactionAsync(new() { Topic = Caller.Named(Topic) }, caller.Options())).Status
@@ -214,6 +225,10 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
                     )
                 )
             ).Status
+        );
+        var longFilter = new FilterExpression { Type = FilterType.Tag, Expression = new string('x', 20 << 20) };
+        yield return ("ReceiveMessage", "a filter too large", async () =>
+            (await caller.ReceiveAsync(Caller.Receive(Topic, Group, request => request.FilterExpression = longFilter))).Status
         );
         foreach (var seconds in new long[] { 0, 9, 50_000 })
         {

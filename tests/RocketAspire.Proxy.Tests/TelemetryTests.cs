@@ -95,7 +95,7 @@ public sealed class TelemetryTests(SharedCluster shared)
         var (stream, answer) = await caller.TellAsync(Caller.Consumer(group, await _cluster.TopicAsync("FIFO"), ClientType.PushConsumer));
         using var told = stream;
         Assert.True(answer.Settings.Subscription.Fifo);
-        var made = (await _cluster.Admin.Groups.ListAsync(ProxyCluster.Ct)).Single(found => found.Name == group);
+        var made = (await _cluster.Admin.Groups.ListAsync(Ct)).Single(found => found.Name == group);
         Assert.All(made.Configs.Values, static config => Assert.True(config.ConsumeMessageOrderly));
     }
 
@@ -123,7 +123,7 @@ public sealed class TelemetryTests(SharedCluster shared)
         {
             using var stream = caller.Service.Telemetry(caller.Options());
             await stream.RequestStream.WriteAsync(new TelemetryCommand { Settings = settings });
-            var e = await Assert.ThrowsAsync<RpcException>(() => stream.ResponseStream.MoveNext(ProxyCluster.Ct));
+            var e = await Assert.ThrowsAsync<RpcException>(() => stream.ResponseStream.MoveNext(Ct));
             Assert.Equal((code, message), (e.StatusCode, e.Status.Detail));
         }
     }
@@ -170,15 +170,15 @@ public sealed class TelemetryTests(SharedCluster shared)
         using var told = stream;
         var beat = new HeartbeatRequest { ClientType = ClientType.Producer };
         Assert.Equal(Code.Ok, (await caller.Service.HeartbeatAsync(beat, caller.Options())).Status.Code);
-        Assert.True(await told.ResponseStream.MoveNext(ProxyCluster.Ct).WaitAsync(Eventually.Limit, ProxyCluster.Ct), "the stream ended");
+        Assert.True(await told.ResponseStream.MoveNext(Ct).WaitAsync(Eventually.Limit, Ct), "the stream ended");
         Assert.Equal(first.Settings, told.ResponseStream.Current.Settings);
 
         Assert.Equal(Code.Ok, (await caller.Service.HeartbeatAsync(beat, caller.Options())).Status.Code);
         await told.RequestStream.WriteAsync(
             new TelemetryCommand { Settings = Caller.Producer(await _cluster.TopicAsync()) },
-            ProxyCluster.Ct
+            Ct
         );
-        Assert.True(await told.ResponseStream.MoveNext(ProxyCluster.Ct).WaitAsync(Eventually.Limit, ProxyCluster.Ct), "the stream ended");
+        Assert.True(await told.ResponseStream.MoveNext(Ct).WaitAsync(Eventually.Limit, Ct), "the stream ended");
         Assert.Single(told.ResponseStream.Current.Settings.Publishing.Topics);
     }
 

@@ -53,9 +53,9 @@ public sealed class TlsTests(SharedCluster shared)
         static async Task<string> KeyOfAsync(EmbeddedProxy proxy)
         {
             using var client = new TcpClient();
-            await client.ConnectAsync(proxy.Endpoint, ProxyCluster.Ct);
+            await client.ConnectAsync(proxy.Endpoint, Ct);
             await using var tls = new SslStream(client.GetStream(), false, static (_, certificate, _, _) => certificate is not null);
-            await tls.AuthenticateAsClientAsync(new() { TargetHost = "localhost" }, ProxyCluster.Ct);
+            await tls.AuthenticateAsClientAsync(new() { TargetHost = "localhost" }, Ct);
             return tls.RemoteCertificate!.GetPublicKeyString();
         }
     }
@@ -78,11 +78,11 @@ public sealed class TlsTests(SharedCluster shared)
         foreach (var bytes in new byte[][] { [0x16, 3, 1, 0, 5, 1, 2, 3, 4, 5], [0, 0, 0, 1], "GET / HTTP/1.1\r\n\r\n"u8.ToArray(), [] })
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(_cluster.Proxy.Endpoint, ProxyCluster.Ct);
-            await socket.SendAsync(bytes, ProxyCluster.Ct);
+            await socket.ConnectAsync(_cluster.Proxy.Endpoint, Ct);
+            await socket.SendAsync(bytes, Ct);
             socket.Shutdown(SocketShutdown.Send);
             var buffer = new byte[1024];
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(ProxyCluster.Ct);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
             limit.CancelAfter(TimeSpan.FromSeconds(15));
             try
             {

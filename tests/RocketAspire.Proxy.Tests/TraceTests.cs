@@ -40,7 +40,7 @@ public sealed class TraceTests(SharedCluster shared)
         {
             using var stream = (await caller.TellAsync(Caller.Producer(topic))).Stream;
             await stream.RequestStream.CompleteAsync();
-            Assert.False(await stream.ResponseStream.MoveNext(ProxyCluster.Ct));
+            Assert.False(await stream.ResponseStream.MoveNext(Ct));
         });
         await NoteAsync("heartbeat", () => caller.Service.HeartbeatAsync(new(), caller.Options()).ResponseAsync);
         await NoteAsync("route", () => RouteAsync(topic));

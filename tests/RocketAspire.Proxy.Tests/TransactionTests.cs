@@ -35,7 +35,7 @@ public sealed class TransactionTests(SharedCluster shared)
         var (stream, _) = await caller.TellAsync(Caller.Producer(topic));
         using var told = stream;
         var half = await HalfAsync(caller, topic, "orphan");
-        Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct), "the stream ended");
+        Assert.True(await stream.ResponseStream.MoveNext(Ct), "the stream ended");
         var command = stream.ResponseStream.Current.RecoverOrphanedTransactionCommand;
         Assert.Equal(
             ("orphan", half.MessageId, topic),

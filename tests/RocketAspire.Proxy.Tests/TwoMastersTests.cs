@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Proxy.V2;
 using RocketAspire.TestSupport;
 
@@ -62,7 +62,7 @@ public sealed class TwoMastersTests
         IReadOnlyDictionary<string, TopicConfig>? configs = null;
         await Eventually.TrueAsync("the topic on both masters", async () =>
             (
-                configs = (await cluster.Admin.Topics.ListAsync(ProxyCluster.Ct))
+                configs = (await cluster.Admin.Topics.ListAsync(Ct))
                     .FirstOrDefault(static topic => topic.Name == "Born")
                     ?.Configs
             )?.Count == 2

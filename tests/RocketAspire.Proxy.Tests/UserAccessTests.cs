@@ -1,6 +1,5 @@
 using RocketAspire.Broker.AclV2;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.V2;
 using RocketAspire.TestSupport;
@@ -44,17 +43,17 @@ public sealed class UserAccessTests : IAsyncLifetime
                     WriteQueueNums = 1,
                 },
                 null,
-                ProxyCluster.Ct
+                Ct
             );
             await Eventually.TrueAsync($"a route for {topic}", async () =>
-                await _cluster.Admin.GetRouteAsync(topic, ProxyCluster.Ct) is not null
+                await _cluster.Admin.GetRouteAsync(topic, Ct) is not null
             );
         }
 
-        await _cluster.Admin.Users.CreateAsync(new UserInfo("shop", "the shop's"), ProxyCluster.Ct);
+        await _cluster.Admin.Users.CreateAsync(new UserInfo("shop", "the shop's"), Ct);
         await _cluster.Admin.Users.PutPoliciesAsync(
             new("User:shop", [new(null, [new("Topic:Open", ["Pub", "Sub"], [], "Allow"), new("Group:Friends", ["Sub"], [], "Allow")])]),
-            ProxyCluster.Ct
+            Ct
         );
     }
 
@@ -90,7 +89,7 @@ public sealed class UserAccessTests : IAsyncLifetime
         using var wrong = Client("shop", "x");
         Refused("check signature failed.", (await wrong.SendAsync(Caller.Text("Open", "no"))).Status);
         using var user = Client("shop", "the shop's");
-        await _cluster.Admin.Users.UpdateAsync(new UserInfo("shop", UserStatus: UserInfo.Disable), ProxyCluster.Ct);
+        await _cluster.Admin.Users.UpdateAsync(new UserInfo("shop", UserStatus: UserInfo.Disable), Ct);
         await Eventually.TrueAsync("the proxy to hear of it", async () =>
             (await user.SendAsync(Caller.Text("Open", "no"))).Status is { Code: Code.Unauthorized, Message: "User:shop is disabled." }
         );

@@ -7,64 +7,61 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Long.Tests;
 
 /// <summary>The programs that read the published files, and their linters, accept them.</summary>
-public sealed class CheckerTests : IDisposable
+public sealed class CheckerTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task The_scripts_of_containers_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");
-        foreach (var (name, text) in ContainerFiles.Scripts.Append(ContainerFiles.ProxyScript)) File.WriteAllText(_folder[name], text);
+        foreach (var (name, text) in ContainerFiles.ScriptsWith(offsetsRepair: false).Append(ContainerFiles.ProxyScript))
+            File.WriteAllText(Folder[name], text);
         Assert.Equal(
-            (0, ""), await Programs.RunAsync(_folder.Path, null, "shellcheck", "access.sh", "run-node.sh", "run-proxy.sh", "health.sh"));
+            (0, ""), await Programs.RunAsync(Folder.Path, null, "shellcheck", "access.sh", "run-node.sh", "run-proxy.sh", "health.sh"));
     }
 
     [Fact]
     public async Task The_scripts_of_hosts_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");
-        Published.To(_folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "10.0.0.1"], static cluster =>
+        Published.To(Folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "10.0.0.1"], static cluster =>
             cluster.WithAuthentication().AddTopic("orders"));
-        var scripts = Directory.GetFiles(_folder["out/10.0.0.1"], "*.sh").Select(static path => Path.GetFileName(path)).Order().ToList();
+        var scripts = Directory.GetFiles(Folder["out/10.0.0.1"], "*.sh").Select(static path => Path.GetFileName(path)).Order().ToList();
         Assert.Equal(["access.sh", "install.sh", "lib.sh", "restart.sh", "run-node.sh", "setup.sh", "start.sh", "stop.sh"], scripts);
-        Assert.Equal((0, ""), await Programs.RunAsync(_folder["out/10.0.0.1"], null, "shellcheck", ["-x", .. scripts]));
+        Assert.Equal((0, ""), await Programs.RunAsync(Folder["out/10.0.0.1"], null, "shellcheck", ["-x", .. scripts]));
     }
 
     [Fact]
     public async Task Units_are_what_systemd_takes()
     {
         Programs.Need("systemd-analyze", "units aren't verified");
-        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
-        var units = Directory.GetFiles(_folder["out/10.0.0.1/systemd"]);
+        Published.To(Folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
+        var units = Directory.GetFiles(Folder["out/10.0.0.1/systemd"]);
         Assert.Equal(4, units.Length);
-        var (code, output) = await Programs.RunAsync(_folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]);
+        var (code, output) = await Programs.RunAsync(Folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]);
         Assert.True(code == 0, output);
-        Assert.DoesNotContain(_folder.Path, output, StringComparison.Ordinal);
+        Assert.DoesNotContain(Folder.Path, output, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Kustomize_makes_a_Secret_of_the_environment_file()
     {
         Programs.Need("kubectl", "the kustomization isn't built");
-        Published.To(_folder["out"], ["--publish", "kubernetes"], AccessTests.Protect);
-        var (code, output) = await Programs.RunAsync(_folder["out"], null, "kubectl", "kustomize");
+        Published.To(Folder["out"], ["--publish", "kubernetes"], AccessTests.Protect);
+        var (code, output) = await Programs.RunAsync(Folder["out"], null, "kubectl", "kustomize");
         Assert.True(code == 0, output);
         Assert.Contains("ROCKETMQ_NODES_SECRET: " + Convert.ToBase64String("a-secret-of-the-test"u8), output, StringComparison.Ordinal);
-        Assert.Equal("a-secret-of-the-test", SecretsFile.Read(_folder["out"])[PublishedSecrets.SecretVariable]);
+        Assert.Equal("a-secret-of-the-test", SecretsFile.Read(Folder["out"])[PublishedSecrets.SecretVariable]);
     }
 
     [Fact]
     public async Task Compose_itself_takes_the_file()
     {
-        Published.To(_folder["out"], ["--publish", "compose"]);
+        Published.To(Folder["out"], ["--publish", "compose"]);
         var program = await ComposeAsync();
         Assert.SkipWhen(
             program is null, "neither docker compose nor a podman-compose with 'config' is installed: the file is only read by its rules");
         var (code, output) = await Programs.RunAsync(
-            _folder["out"], null, program[0], [.. program.Skip(1), "-f", "docker-compose.yml", "config"]);
+            Folder["out"], null, program[0], [.. program.Skip(1), "-f", "docker-compose.yml", "config"]);
         Assert.True(code == 0, output);
         Assert.Contains("broker-b-s", output, StringComparison.Ordinal);
     }

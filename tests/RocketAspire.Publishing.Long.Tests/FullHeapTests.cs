@@ -4,7 +4,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Long.Tests;
 
 /// <summary>Runs the start scripts with a JVM that, like Apache's broker, catches its lack of heap and goes on.</summary>
-public sealed class FullHeapTests : IDisposable
+public sealed class FullHeapTests : FolderCase
 {
     private const string Broker = """
         public class Broker {
@@ -14,10 +14,6 @@ public sealed class FullHeapTests : IDisposable
         }
         """;
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("compose")]
     [InlineData("hosts")]
@@ -25,28 +21,28 @@ public sealed class FullHeapTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
         Programs.Need("javac", "it compiles the broker");
-        Directory.CreateDirectory(_folder["rocketmq/bin"]);
-        File.WriteAllText(_folder["rocketmq/Broker.java"], Broker);
+        Directory.CreateDirectory(Folder["rocketmq/bin"]);
+        File.WriteAllText(Folder["rocketmq/Broker.java"], Broker);
         foreach (var launcher in (string[])["rocketmq/bin/mqnamesrv", "rocketmq/bin/mqbroker"])
-            File.WriteAllText(_folder[launcher], """cd "$ROCKETMQ_HOME" && javac Broker.java && java $JAVA_OPT_EXT Broker""");
-        new PlanPublisher(_folder["out"], kind).Publish(PlanPublisher.Usual, "heap=-Xmx256m");
+            File.WriteAllText(Folder[launcher], """cd "$ROCKETMQ_HOME" && javac Broker.java && java $JAVA_OPT_EXT Broker""");
+        new PlanPublisher(Folder["out"], kind).Publish(PlanPublisher.Usual, "heap=-Xmx256m");
         var environment = new Dictionary<string, string>
         {
-            ["ROCKETMQ_HOME"] = _folder["rocketmq"],
-            ["HOME"] = _folder.Path,
-            ["PREFIX"] = _folder["root"],
+            ["ROCKETMQ_HOME"] = Folder["rocketmq"],
+            ["HOME"] = Folder.Path,
+            ["PREFIX"] = Folder["root"],
             ["POD_IP"] = "127.0.0.1",
             ["JAVA_OPT_EXT"] = "-Xmx256m",
         };
-        File.WriteAllText(_folder["broker.conf"], $"storePathRootDir={_folder["store"]}\n");
-        string[] start = [_folder["out/run-node.sh"], "mqbroker", "-c", _folder["broker.conf"]];
+        File.WriteAllText(Folder["broker.conf"], $"storePathRootDir={Folder["store"]}\n");
+        string[] start = [Folder["out/run-node.sh"], "mqbroker", "-c", Folder["broker.conf"]];
         if (kind == "hosts")
         {
-            Assert.Equal(0, (await Programs.RunAsync(_folder["out/10.0.0.1"], environment, "sh", "install.sh")).Code);
-            start = [_folder["root/usr/local/lib/rocketmq/run-node.sh"], "mqbroker", _folder["root/etc/rocketmq/broker-b-s.properties"]];
+            Assert.Equal(0, (await Programs.RunAsync(Folder["out/10.0.0.1"], environment, "sh", "install.sh")).Code);
+            start = [Folder["root/usr/local/lib/rocketmq/run-node.sh"], "mqbroker", Folder["root/etc/rocketmq/broker-b-s.properties"]];
         }
 
-        var (code, output) = await Programs.RunAsync(_folder.Path, environment, "sh", start);
+        var (code, output) = await Programs.RunAsync(Folder.Path, environment, "sh", start);
 
         Assert.True(code == 3 && output.Contains("Terminating due to java.lang.OutOfMemoryError", StringComparison.Ordinal), output);
     }

@@ -3,12 +3,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Long.Tests;
 
 /// <summary>A published folder in a repository.</summary>
-public sealed class LineEndingTests : IDisposable
+public sealed class LineEndingTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
@@ -16,21 +12,21 @@ public sealed class LineEndingTests : IDisposable
     public async Task A_checkout_with_the_settings_of_Windows_changes_no_file(params string[] kind)
     {
         Programs.Need("git", "it checks the files out");
-        Published.To(_folder["repository/out"], ["--publish", .. kind]);
-        await File.WriteAllTextAsync(_folder["repository/own.txt"], "own\n", TestContext.Current.CancellationToken);
+        Published.To(Folder["repository/out"], ["--publish", .. kind]);
+        await File.WriteAllTextAsync(Folder["repository/own.txt"], "own\n", TestContext.Current.CancellationToken);
         await GitAsync("init");
         await GitAsync("add", ".");
         await GitAsync("checkout-index", "--all", "--prefix=../checkout/");
         Assert.Equal(
-            Published.Files(_folder["repository/out"]).Where(static file => Path.GetFileName(file.Path) != "secrets.env"),
-            Published.Files(_folder["checkout/out"]));
-        Assert.Contains(("own.txt", "own\r\n"), Published.Files(_folder["checkout"]));
+            Published.Files(Folder["repository/out"]).Where(static file => Path.GetFileName(file.Path) != "secrets.env"),
+            Published.Files(Folder["checkout/out"]));
+        Assert.Contains(("own.txt", "own\r\n"), Published.Files(Folder["checkout"]));
     }
 
     private async Task GitAsync(params string[] args)
     {
         var (code, output) = await Programs.RunAsync(
-            _folder["repository"], null, "git", ["-c", "core.autocrlf=true", "-c", "core.safecrlf=false", .. args]);
+            Folder["repository"], null, "git", ["-c", "core.autocrlf=true", "-c", "core.safecrlf=false", .. args]);
         Assert.True(code == 0, output);
     }
 }

@@ -6,14 +6,10 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Long.Tests;
 
 /// <summary>The published rules of Prometheus, checked with promtool.</summary>
-public sealed class PromtoolTests : IDisposable
+public sealed class PromtoolTests : FolderCase
 {
     private const string Cluster = "cluster=\"shop\"";
     private const string Group = $"{Cluster},node_id=\"broker-a\",consumer_group=\"g\",topic=\"t\",is_system=\"false\"";
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(AlertRulesTests.Targets), MemberType = typeof(AlertRulesTests))]
@@ -28,10 +24,10 @@ public sealed class PromtoolTests : IDisposable
             .. target == "kubernetes" ? ["PodLost"] : (string[])[],
         ];
         var tests = new { rule_files = (string[])["alerts.yml"], tests = new[] { Case(sound, []), Case(faulty, alerts) } };
-        await File.WriteAllTextAsync(_folder["out/test.yml"], JsonSerializer.Serialize(tests), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Folder["out/test.yml"], JsonSerializer.Serialize(tests), TestContext.Current.CancellationToken);
         foreach (var command in (string[])["check rules --lint-fatal alerts.yml", "test rules test.yml"])
         {
-            var (code, output) = await Programs.RunAsync(_folder["out"], null, "promtool", command.Split(' '));
+            var (code, output) = await Programs.RunAsync(Folder["out"], null, "promtool", command.Split(' '));
             Assert.True(code == 0, output);
         }
 
@@ -55,9 +51,9 @@ public sealed class PromtoolTests : IDisposable
     public async Task A_cluster_name_with_quotes_stays_text()
     {
         Programs.Need("promtool", "alert rules aren't checked");
-        new PlanPublisher(_folder["out"], "compose").Publish(PlanPublisher.Usual with { ClusterName = "the \"shop\" (\\" });
+        new PlanPublisher(Folder["out"], "compose").Publish(PlanPublisher.Usual with { ClusterName = "the \"shop\" (\\" });
 
-        var (code, output) = await Programs.RunAsync(_folder["out"], null, "promtool", "check", "rules", "alerts.yml");
+        var (code, output) = await Programs.RunAsync(Folder["out"], null, "promtool", "check", "rules", "alerts.yml");
 
         Assert.True(code == 0, output);
     }
@@ -95,8 +91,8 @@ public sealed class PromtoolTests : IDisposable
 
     private string Publish(string target)
     {
-        Published.To(_folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
+        Published.To(Folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
             static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
-        return File.ReadAllText(_folder["out/alerts.yml"]);
+        return File.ReadAllText(Folder["out/alerts.yml"]);
     }
 }

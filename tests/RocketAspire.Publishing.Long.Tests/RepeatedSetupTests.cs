@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.Production.Publishing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 
 namespace RocketAspire.Publishing.Long.Tests;

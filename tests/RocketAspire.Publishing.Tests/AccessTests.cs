@@ -6,15 +6,11 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Accounts, declarations and differences of a published cluster.</summary>
-public sealed class AccessTests : IDisposable
+public sealed class AccessTests : FolderCase
 {
     private const string Secret = "a-secret-of-the-test";
 
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Targets))]
@@ -35,16 +31,16 @@ public sealed class AccessTests : IDisposable
             .WithBrokerSetting("initAuthenticationUser", """{"username":"admin","password":"first $ecret"}""")
             .WithBrokerSetting("innerClientAuthenticationCredentials", $$"""{"accessKey":"nodes","secretKey":"{{Secret}} two"}"""));
         AssertOnlyInEnvironmentFiles("out");
-        var files = Published.Files(_folder["out"]);
+        var files = Published.Files(Folder["out"]);
         Assert.DoesNotContain(files, static file => file.Text.Contains("$ecret", StringComparison.Ordinal));
         Assert.Contains(files, static file => file.Text.Contains("LocalAuthorizationMetadataProvider", StringComparison.Ordinal));
         if (target != "compose" || !OperatingSystem.IsLinux()) return;
 
-        var (code, output) = await Programs.RunAsync(_folder["out"], null, "sh", "-c",
+        var (code, output) = await Programs.RunAsync(Folder["out"], null, "sh", "-c",
             ". ./.env; . ./access.sh; write_settings mqbroker conf/broker-a/broker-a.properties b; write_settings mqproxy conf/*.json p");
         Assert.True(code == 0, output);
-        Assert.Equal("first $ecret", (string?)JsonNode.Parse(Published.Conf(_folder["out/b"]).Get("initAuthenticationUser")!)!["password"]);
-        var account = (string)JsonNode.Parse(File.ReadAllText(_folder["out/p"]))!["innerClientAuthenticationCredentials"]!;
+        Assert.Equal("first $ecret", (string?)JsonNode.Parse(Published.Conf(Folder["out/b"]).Get("initAuthenticationUser")!)!["password"]);
+        var account = (string)JsonNode.Parse(File.ReadAllText(Folder["out/p"]))!["innerClientAuthenticationCredentials"]!;
         Assert.Equal(Secret + " two", (string?)JsonNode.Parse(account)!["secretKey"]);
     }
 
@@ -71,14 +67,14 @@ public sealed class AccessTests : IDisposable
     public void The_key_pop_of_a_topics_file_reaches_services_and_the_published_file(string tag, string pop)
     {
         var declarations = $"version: 1\ngroups:\n  - name: parcels\n    pop: {pop}\n";
-        File.WriteAllText(_folder["given.yml"], declarations);
+        File.WriteAllText(Folder["given.yml"], declarations);
         var connection = "";
 
         Publish("out", "compose --image-tag " + tag, cluster => connection =
-            cluster.WithTopicsFile(_folder["given.yml"]).GetConsumerGroup("parcels").Resource.ConnectionStringExpression.ValueExpression);
+            cluster.WithTopicsFile(Folder["given.yml"]).GetConsumerGroup("parcels").Resource.ConnectionStringExpression.ValueExpression);
 
         Assert.Contains($"Pop={pop}", connection, StringComparison.Ordinal);
-        Assert.Equal(declarations, File.ReadAllText(_folder["out/topics.yml"]));
+        Assert.Equal(declarations, File.ReadAllText(Folder["out/topics.yml"]));
     }
 
     [Fact]
@@ -88,18 +84,18 @@ public sealed class AccessTests : IDisposable
         Assert.Contains("NO ACCOUNTS", said, StringComparison.Ordinal);
         Assert.Contains("unlike in development: RocketMQ 4.9.8 has no proxy", said, StringComparison.Ordinal);
         Assert.Contains("the command line and settings: --publish compose, --image-tag 4.9.8", said, StringComparison.Ordinal);
-        Assert.DoesNotContain("mqproxy", File.ReadAllText(_folder["out/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("mqproxy", File.ReadAllText(Folder["out/docker-compose.yml"]), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Brokers_and_proxy_have_the_features_and_limits_of_development()
     {
         Publish("out", "compose", static cluster => cluster.WithBrokerSetting("timerMaxDelaySec", "604800"));
-        var conf = Published.Conf(_folder["out/conf/broker-a/broker-a.properties"]);
+        var conf = Published.Conf(Folder["out/conf/broker-a/broker-a.properties"]);
         Assert.All(
             ["enablePropertyFilter", "recallMessageEnable", "slaveReadEnable", "enableLmq", "enableMultiDispatch"],
             key => Assert.Equal("true", conf.Get(key)));
-        Assert.Equal(604_800_000, (long)JsonNode.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]))!["maxDelayTimeMills"]!);
+        Assert.Equal(604_800_000, (long)JsonNode.Parse(File.ReadAllText(Folder["out/conf/rmq-proxy.json"]))!["maxDelayTimeMills"]!);
     }
 
     [Theory]
@@ -109,7 +105,7 @@ public sealed class AccessTests : IDisposable
     public void The_proxy_checks_no_kinds_where_slaves_would_lose_topics_with_a_kind(string cluster, bool? checks)
     {
         var said = Publish("out", "compose --topology " + cluster, static _ => { });
-        Assert.Equal(checks, (bool?)JsonNode.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]))!["enableTopicMessageTypeCheck"]);
+        Assert.Equal(checks, (bool?)JsonNode.Parse(File.ReadAllText(Folder["out/conf/rmq-proxy.json"]))!["enableTopicMessageTypeCheck"]);
         Assert.Equal(checks == false, said.Contains("can't copy kinds", StringComparison.Ordinal));
     }
 
@@ -133,7 +129,7 @@ public sealed class AccessTests : IDisposable
                     tags: paid
 
             """.ReplaceLineEndings("\n"),
-            File.ReadAllText(_folder["out/topics.yml"]));
+            File.ReadAllText(Folder["out/topics.yml"]));
     }
 
     internal static void Protect(IResourceBuilder<RocketMQClusterResource> cluster)
@@ -145,16 +141,16 @@ public sealed class AccessTests : IDisposable
 
     private void AssertOnlyInEnvironmentFiles(string folder)
     {
-        var holders = Published.Files(_folder[folder]).Where(static file => file.Text.Contains(Secret, StringComparison.Ordinal)).ToList();
+        var holders = Published.Files(Folder[folder]).Where(static file => file.Text.Contains(Secret, StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(holders);
         foreach (var (path, _) in holders)
         {
             Assert.EndsWith(".env", path, StringComparison.Ordinal);
             if (!OperatingSystem.IsWindows())
-                Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder[$"{folder}/{path}"]));
+                Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Folder[$"{folder}/{path}"]));
         }
     }
 
     private string Publish(string folder, string target, Action<IResourceBuilder<RocketMQClusterResource>> shape) =>
-        Published.To(_folder[folder], ["--publish", .. target.Split(' ')], shape);
+        Published.To(Folder[folder], ["--publish", .. target.Split(' ')], shape);
 }

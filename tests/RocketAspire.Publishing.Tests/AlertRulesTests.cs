@@ -1,18 +1,13 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Hosting;
-using RocketAspire.TestSupport;
 using YamlDotNet.Serialization;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>The published rules of Prometheus, checked against what Apache RocketMQ 5.3.3 has served.</summary>
-public sealed partial class AlertRulesTests : IDisposable
+public sealed partial class AlertRulesTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void Each_metric_and_label_is_one_that_Apache_serves()
@@ -54,8 +49,8 @@ public sealed partial class AlertRulesTests : IDisposable
 
     private string Publish(string target)
     {
-        Published.To(_folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
+        Published.To(Folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
             static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
-        return File.ReadAllText(_folder["out/alerts.yml"]);
+        return File.ReadAllText(Folder["out/alerts.yml"]);
     }
 }

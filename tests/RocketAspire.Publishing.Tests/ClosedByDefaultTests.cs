@@ -2,39 +2,34 @@ using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Which publishes of an AppHost have accounts.</summary>
-public sealed class ClosedByDefaultTests : IDisposable
+public sealed class ClosedByDefaultTests : FolderCase
 {
     private const string Hosts = "hosts --hosts 10.0.0.1,10.0.0.2";
 
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Reached => [Hosts, "kubernetes", "compose --host 10.0.0.1"];
 
-    private FormerFolder Folder => FormerFolder.Open(_folder["out"]);
+    private FormerFolder Output => FormerFolder.Open(Folder["out"]);
 
-    private IEnumerable<bool> Closed => Folder.Record!.Active.Where(static node => !node.IsNameServer)
+    private IEnumerable<bool> Closed => Output.Record!.Active.Where(static node => !node.IsNameServer)
         .Select(static node => node.Broker!.HasUsers || node.Settings.Get("aclEnable") == "true").Distinct();
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Reached))]
     public void A_new_cluster_that_others_reach_has_accounts_and_keeps_their_secrets(string target)
     {
         var summary = Publish(target, WithShop);
-        var files = Published.Files(_folder["out"]);
+        var files = Published.Files(Folder["out"]);
 
         Assert.Equal([true], Closed);
         Assert.Contains("account service-shop (ROCKETMQ_SERVICE_SHOP_SECRET): may send to Refunds, and consume Orders as parcels", summary);
         Assert.Matches(@"(?s)secrets are in \S*\.env.*connect a service with NameServers=.*WithAuthentication\(\) in an AppHost", summary);
-        Assert.DoesNotContain(Folder.Secrets["ROCKETMQ_SERVICE_SHOP_SECRET"], summary);
+        Assert.DoesNotContain(Output.Secrets["ROCKETMQ_SERVICE_SHOP_SECRET"], summary);
         Assert.Contains("nothing changes", Publish(target, WithShop));
-        Assert.Equal(files, Published.Files(_folder["out"]));
+        Assert.Equal(files, Published.Files(Folder["out"]));
     }
 
     [Theory]
@@ -44,7 +39,7 @@ public sealed class ClosedByDefaultTests : IDisposable
         Assert.Contains("NO ACCOUNTS", Publish(target, static cluster => cluster.WithAuthentication().PublishWithoutAccounts()));
         Assert.Contains("nothing changes", Publish(target));
         Assert.Equal([false], Closed);
-        Assert.Empty(Folder.Secrets);
+        Assert.Empty(Output.Secrets);
 
         Assert.Contains("plan an outage", Publish(target + " --accounts true"));
         Assert.Equal([true], Closed);
@@ -57,16 +52,16 @@ public sealed class ClosedByDefaultTests : IDisposable
     public void Accounts_stay_without_the_call_and_go_only_with_the_switch(string target)
     {
         Publish(target, static cluster => WithShop(cluster.WithAuthentication()));
-        var secrets = Folder.Secrets;
+        var secrets = Output.Secrets;
 
         Assert.Contains("nothing changes", Publish(target, WithShop));
-        Assert.Equal(secrets, Folder.Secrets);
+        Assert.Equal(secrets, Output.Secrets);
 
         Assert.Contains("ALL ACCOUNTS ARE REMOVED", Publish(target + " --accounts false", WithShop));
         Publish(target, WithShop);
         Assert.Equal([false], Closed);
         // The restart that opens the brokers still needs it.
-        Assert.Equal(secrets[PublishedSecrets.SecretVariable], Folder.Secrets[PublishedSecrets.FormerSecretVariable]);
+        Assert.Equal(secrets[PublishedSecrets.SecretVariable], Output.Secrets[PublishedSecrets.FormerSecretVariable]);
     }
 
     [Fact]
@@ -108,7 +103,7 @@ public sealed class ClosedByDefaultTests : IDisposable
         Assert.Contains("reach broker-a-s, broker-b, broker-b-s without", Refusal(Target, Own("broker-a")));
 
         Publish(Target, Own(null));
-        Assert.Empty(Folder.Secrets);
+        Assert.Empty(Output.Secrets);
 
         Assert.Contains("demands accounts, and broker-a, ", Refusal(Target));
         Assert.Contains("aclEnable: the cluster's generated accounts set it", Refusal(Target + " --accounts true", Own(null)));
@@ -167,8 +162,8 @@ public sealed class ClosedByDefaultTests : IDisposable
         Assert.Contains("applies to all clusters, and would open rocketmq", Refusal(Hosts + " --accounts false", WithSecond));
         Publish(Hosts + " --RocketMQ:audit:Accounts=false", WithSecond);
 
-        Assert.Contains(PublishedSecrets.SecretVariable, FormerFolder.Open(_folder["out/rocketmq"]).Secrets.Keys);
-        Assert.DoesNotContain(PublishedSecrets.SecretVariable, FormerFolder.Open(_folder["out/audit"]).Secrets.Keys);
+        Assert.Contains(PublishedSecrets.SecretVariable, FormerFolder.Open(Folder["out/rocketmq"]).Secrets.Keys);
+        Assert.DoesNotContain(PublishedSecrets.SecretVariable, FormerFolder.Open(Folder["out/audit"]).Secrets.Keys);
 
         static void WithSecond(IResourceBuilder<RocketMQClusterResource> cluster) => cluster.ApplicationBuilder.AddRocketMQ("audit");
     }
@@ -177,8 +172,8 @@ public sealed class ClosedByDefaultTests : IDisposable
     public void A_renamed_cluster_keeps_the_secrets_of_its_clients_or_asks_for_them()
     {
         Publish(Hosts);
-        var secrets = Folder.Secrets;
-        var files = Directory.GetFiles(_folder["out"], "secrets.env", SearchOption.AllDirectories);
+        var secrets = Output.Secrets;
+        var files = Directory.GetFiles(Folder["out"], "secrets.env", SearchOption.AllDirectories);
         var text = File.ReadAllText(files[0]);
         foreach (var file in files) File.Delete(file);
 
@@ -186,13 +181,13 @@ public sealed class ClosedByDefaultTests : IDisposable
         var refusal = Assert.Throws<RocketMQSettingException>(() => PublishRenamed(ofNodes));
         Assert.Contains("Parameters__messaging_administrator_secret, Parameters__messaging_application_secret", refusal.Message);
 
-        File.WriteAllText(_folder["out/secrets.env"], text);
+        File.WriteAllText(Folder["out/secrets.env"], text);
         PublishRenamed();
-        Assert.Equal(secrets["ROCKETMQ_APPLICATION_SECRET"], Folder.Secrets["MESSAGING_APPLICATION_SECRET"]);
+        Assert.Equal(secrets["ROCKETMQ_APPLICATION_SECRET"], Output.Secrets["MESSAGING_APPLICATION_SECRET"]);
 
         void PublishRenamed(params string[] switches)
         {
-            var builder = DistributedApplicationTestingBuilder.Create(["--publish", "hosts", "--output-path", _folder["out"], .. switches]);
+            var builder = DistributedApplicationTestingBuilder.Create(["--publish", "hosts", "--output-path", Folder["out"], .. switches]);
             builder.AddRocketMQ("messaging");
             PublishCommand.Run(builder, static path => path, TextWriter.Null);
         }
@@ -206,7 +201,7 @@ public sealed class ClosedByDefaultTests : IDisposable
     }
 
     private string Publish(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
-        Published.To(_folder["out"], ["--publish", .. target.Split(' ')], shape);
+        Published.To(Folder["out"], ["--publish", .. target.Split(' ')], shape);
 
     private string Refusal(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
         Assert.Throws<RocketMQSettingException>(() => Publish(target, shape)).Message;

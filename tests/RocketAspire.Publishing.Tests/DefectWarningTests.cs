@@ -1,22 +1,16 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>A user learns of a release's defect when the cluster has what the defect needs, and only then.</summary>
-public sealed class DefectWarningTests : IDisposable
+public sealed class DefectWarningTests : FolderCase
 {
     private const string NoOffsets = "copy no consumer offsets";
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("compose", "dledger", "5.5.0", true)]
@@ -28,7 +22,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("compose", "2m-noslave", "5.5.0", false)]
     public void Replicas_of_5_5_0_get_the_repair_or_else_a_warning(string kind, string topology, string? release, bool warns)
     {
-        var (publisher, plan) = (new PlanPublisher(_folder["out"], kind), ClusterPlan.Named(topology, "c")!);
+        var (publisher, plan) = (new PlanPublisher(Folder["out"], kind), ClusterPlan.Named(topology, "c")!);
         Assert.DoesNotContain(NoOffsets, publisher.Publish(plan, release is null ? [] : ["image-tag=" + release]));
         Assert.Equal(warns, HasRepair());
 
@@ -44,10 +38,10 @@ public sealed class DefectWarningTests : IDisposable
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void The_repair_restarts_the_brokers_and_stays_until_it_is_turned_off(string kind)
     {
-        var publisher = new PlanPublisher(_folder["out"], kind);
+        var publisher = new PlanPublisher(Folder["out"], kind);
         publisher.Publish(PlanPublisher.Usual, "offsets-repair=false");
         publisher.Publish(PlanPublisher.Usual);
-        var (files, record) = (Published.Files(_folder["out"]), publisher.Record);
+        var (files, record) = (Published.Files(Folder["out"]), publisher.Record);
         Assert.False(HasRepair());
 
         Assert.Contains("adds the offsets repair", publisher.Publish(PlanPublisher.Usual, "offsets-repair=true"));
@@ -56,7 +50,7 @@ public sealed class DefectWarningTests : IDisposable
         Assert.Equal(["broker-a", "broker-a-s", "broker-b", "broker-b-s"], RecordChanges.ToRestart(record, publisher.Record));
 
         Assert.Contains(NoOffsets, publisher.Publish(PlanPublisher.Usual, "offsets-repair=false"));
-        Assert.Equal(files, Published.Files(_folder["out"]));
+        Assert.Equal(files, Published.Files(Folder["out"]));
     }
 
     [Theory]
@@ -65,7 +59,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData(null, true)]
     public void An_upgrade_to_5_5_0_gets_the_repair_unless_an_earlier_publish_has_turned_it_off(string? choice, bool isRepaired)
     {
-        var publisher = new PlanPublisher(_folder["out"], "hosts");
+        var publisher = new PlanPublisher(Folder["out"], "hosts");
         publisher.Publish(PlanPublisher.Usual, choice is null ? ["image-tag=4.9.7"] : ["image-tag=4.9.7", "offsets-repair=" + choice]);
 
         publisher.Publish(PlanPublisher.Usual, "image-tag=5.5.0");
@@ -77,7 +71,7 @@ public sealed class DefectWarningTests : IDisposable
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void A_new_group_with_controllers_needs_a_named_release(string kind)
     {
-        var publisher = new PlanPublisher(_folder["out"], kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
+        var publisher = new PlanPublisher(Folder["out"], kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
         var pairs = PlanPublisher.Usual with { NameServers = 3 };
         var elected = pairs with { Groups = [.. pairs.Groups, new ControllerGroup("broker-c", 3)] };
         var refusal = Assert.Throws<RocketMQSettingException>(() => publisher.Publish(elected));
@@ -95,7 +89,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("2m-noslave", "5.5.0")]
     public void A_cluster_without_the_defect_gets_no_repair(string topology, string release)
     {
-        var summary = new PlanPublisher(_folder["out"], "compose")
+        var summary = new PlanPublisher(Folder["out"], "compose")
             .Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release, "offsets-repair=true");
 
         Assert.Contains("without effect on this output: --offsets-repair true", summary);
@@ -113,7 +107,7 @@ public sealed class DefectWarningTests : IDisposable
             Settings = [new(null, "popConsumerKVServiceEnable", value)],
         };
 
-        var summary = new PlanPublisher(_folder["out"], "compose").Publish(plan);
+        var summary = new PlanPublisher(Folder["out"], "compose").Publish(plan);
 
         Assert.Equal(warns, summary.Contains("may not come back", StringComparison.Ordinal));
     }
@@ -126,7 +120,7 @@ public sealed class DefectWarningTests : IDisposable
     {
         var plan = ClusterPlan.Named(topology, "c")! with { ConsumerGroups = [new("parcels") { Pops = pops }] };
 
-        var summary = new PlanPublisher(_folder["out"], "compose").Publish(plan, "image-tag=5.3.3");
+        var summary = new PlanPublisher(Folder["out"], "compose").Publish(plan, "image-tag=5.3.3");
 
         Assert.Equal(warns, summary.Contains("drops the retry", StringComparison.Ordinal));
     }
@@ -138,7 +132,7 @@ public sealed class DefectWarningTests : IDisposable
     public void A_run_on_the_engine_warns_only_of_what_it_imitates(string? behaveLike, string expected)
     {
         var plan = ClusterPlan.Named("dledger", "c")!;
-        var placement = new EmbeddedPlacement("127.0.0.1", 0, _folder.Path, release: ImitatedRelease.Find(behaveLike));
+        var placement = new EmbeddedPlacement("127.0.0.1", 0, Folder.Path, release: ImitatedRelease.Find(behaveLike));
         var topology = TopologyPlanner.Place(plan, placement, out _)!;
 
         var warnings = PlannedDefects.Warnings(topology.Abilities, PlannedDefects.TraitsOf(plan, topology)).ToList();
@@ -154,10 +148,10 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("2m-2s-sync", "4.7.0", false, false)]
     public void Publishing_and_adoption_name_the_defects_of_early_DLedger(string topology, string release, bool repeats, bool skipsFlush)
     {
-        var publisher = new PlanPublisher(_folder["out"], "hosts") { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
+        var publisher = new PlanPublisher(Folder["out"], "hosts") { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
 
         var summary = publisher.Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release);
-        var adopted = new AdoptedCluster(HandWrittenFiles.Read(_folder["out"], release));
+        var adopted = new AdoptedCluster(HandWrittenFiles.Read(Folder["out"], release));
 
         Assert.All([summary, string.Concat(adopted.Defects)], text =>
         {
@@ -172,7 +166,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("2m-2s-sync", "5.5.0", false)]
     public void Controllers_of_5_5_0_are_published_with_a_warning_about_elections(string topology, string release, bool warns)
     {
-        var summary = new PlanPublisher(_folder["out"], "compose").Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release);
+        var summary = new PlanPublisher(Folder["out"], "compose").Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release);
 
         Assert.Equal(warns, summary.Contains("acknowledges messages alone for some seconds", StringComparison.Ordinal));
     }
@@ -183,7 +177,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("controller", "-Xmx512m", false)]
     public void DLedger_with_a_small_heap_is_published_with_a_warning(string topology, string heap, bool warns)
     {
-        var summary = new PlanPublisher(_folder["out"], "compose")
+        var summary = new PlanPublisher(Folder["out"], "compose")
             .Publish(ClusterPlan.Named(topology, "c")!, "heap=" + heap, "image-tag=5.5.0");
 
         Assert.Equal(warns, summary.Contains("raise --heap", StringComparison.Ordinal));
@@ -206,7 +200,7 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("5.3.1", null)]
     public void A_new_group_retries_its_timer_messages_and_a_published_one_keeps_what_it_has(string first, string? expected)
     {
-        var publisher = new PlanPublisher(_folder["out"], "compose");
+        var publisher = new PlanPublisher(Folder["out"], "compose");
 
         publisher.Publish(PlanPublisher.Usual, "image-tag=" + first);
         publisher.Publish(PlanPublisher.Usual, "image-tag=5.3.3");
@@ -214,6 +208,6 @@ public sealed class DefectWarningTests : IDisposable
         Assert.Equal(expected, publisher.Record.Find("broker-a")!.Settings.Get("timerEnableRetryUntilSuccess"));
     }
 
-    private bool HasRepair() => Directory.EnumerateFiles(_folder["out"], "*", SearchOption.AllDirectories)
+    private bool HasRepair() => Directory.EnumerateFiles(Folder["out"], "*", SearchOption.AllDirectories)
         .Any(static file => File.ReadAllText(file).Contains("repair_offsets() ", StringComparison.Ordinal));
 }

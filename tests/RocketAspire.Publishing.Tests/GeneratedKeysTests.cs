@@ -1,19 +1,17 @@
 using System.Text.Json.Nodes;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Apache's nodes get only the generated settings that their release reads.</summary>
-public sealed class GeneratedKeysTests : IDisposable
+public sealed class GeneratedKeysTests : FolderCase
 {
     private const string Releases = "4.7.0 4.7.1 4.8.0 4.9.0 4.9.1 4.9.2 4.9.3 4.9.4 4.9.5 4.9.6 4.9.7 4.9.8 5.0.0 5.1.0 5.1.1 5.1.2 "
         + "5.1.3 5.1.4 5.2.0 5.3.0 5.3.1 5.3.2 5.3.3 5.4.0 5.5.0";
@@ -51,10 +49,6 @@ public sealed class GeneratedKeysTests : IDisposable
         proxy 5.3.0 - authenticationEnabled authenticationMetadataProvider authorizationEnabled authorizationMetadataProvider
         """;
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public void Each_release_has_a_setter_for_each_key_that_it_gets()
     {
@@ -84,7 +78,7 @@ public sealed class GeneratedKeysTests : IDisposable
     [InlineData("5.5.0", "1000000000")]
     public void A_broker_builds_its_queues_from_its_whole_log_also_in_a_folder_that_is_upgraded(string release, string? files)
     {
-        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var publisher = new PlanPublisher(Folder.Path, "hosts");
         publisher.Publish(PlanPublisher.Usual, "image-tag=4.9.8");
 
         publisher.Publish(PlanPublisher.Usual, "image-tag=" + release);
@@ -98,7 +92,7 @@ public sealed class GeneratedKeysTests : IDisposable
     [InlineData("4.9.3", "1000")]
     public void A_master_without_slaveTimeout_is_published_with_a_note(string release, string? timeout)
     {
-        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var publisher = new PlanPublisher(Folder.Path, "hosts");
 
         var summary = publisher.Publish(PlanPublisher.Usual, "image-tag=" + release);
 
@@ -110,7 +104,7 @@ public sealed class GeneratedKeysTests : IDisposable
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void A_folder_with_unread_settings_loses_them_and_an_upgrade_brings_them_back(string kind)
     {
-        var publisher = new PlanPublisher(_folder.Path, kind);
+        var publisher = new PlanPublisher(Folder.Path, kind);
         BrokerSetting[] unread = [new("broker-a", "slaveTimeout", "1000"), new(null, "enableLmq", "true")];
         publisher.Publish(PlanPublisher.Usual with { Settings = [.. unread] }, "image-tag=4.7.0");
         var places = publisher.Places();
@@ -129,13 +123,13 @@ public sealed class GeneratedKeysTests : IDisposable
     [Fact]
     public void An_early_release_is_told_that_the_log_lies_in_a_chosen_store_unless_the_node_has_run_without_that()
     {
-        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var publisher = new PlanPublisher(Folder.Path, "hosts");
         var plan = PlanPublisher.Usual with { Settings = [new("broker-a", "storePathRootDir", "/disk/a")] };
         publisher.Publish(plan, "image-tag=4.7.0");
         publisher.Publish(plan);
         Assert.Equal("/disk/a/commitlog", publisher.Record.Find("broker-a")!.Settings.Get("storePathCommitLog"));
 
-        var record = _folder[RecordFile.Name];
+        var record = Folder[RecordFile.Name];
         File.WriteAllLines(record, File.ReadAllLines(record).Where(static line => !line.Contains("/disk/a/", StringComparison.Ordinal)));
         publisher.Publish(plan);
 
@@ -148,7 +142,7 @@ public sealed class GeneratedKeysTests : IDisposable
     [Fact]
     public void A_node_that_goes_back_to_an_early_release_keeps_the_log_in_its_store()
     {
-        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var publisher = new PlanPublisher(Folder.Path, "hosts");
         var plan = PlanPublisher.Usual with { Settings = [new("broker-a", "storePathRootDir", "/disk/a")] };
         publisher.Publish(plan, "image-tag=4.9.8");
 
@@ -163,9 +157,9 @@ public sealed class GeneratedKeysTests : IDisposable
     [InlineData("compose", "dledger")]
     public void The_linter_demands_no_setting_that_the_published_release_lacks(string kind, string topology)
     {
-        new PlanPublisher(_folder.Path, kind).Publish(ClusterPlan.Named(topology, "c")!, "image-tag=4.7.0");
+        new PlanPublisher(Folder.Path, kind).Publish(ClusterPlan.Named(topology, "c")!, "image-tag=4.7.0");
 
-        Assert.DoesNotContain(LintCommand.Check([_folder.Path], Path.GetFullPath).Remarks, static remark => !remark.IsAdvice);
+        Assert.DoesNotContain(LintCommand.Check([Folder.Path], Path.GetFullPath).Remarks, static remark => !remark.IsAdvice);
     }
 
     private static IEnumerable<ClusterTopology> Clusters(ApacheRelease release)

@@ -2,12 +2,11 @@ using System.Reflection;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Publishing.Tests.Renewal;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Each switch, fluent call and setting changes the published files, is named in the summary as local, or is refused.</summary>
-public sealed class NothingIgnoredTests : IDisposable
+public sealed class NothingIgnoredTests : FolderCase
 {
     private static readonly Dictionary<string, string> Values = new()
     {
@@ -81,12 +80,9 @@ public sealed class NothingIgnoredTests : IDisposable
         "RunAsExisting", "PublishAsExisting", "WithExistingProxy", "WithExistingTls", "WithoutDeployment", "PublishWithoutAccounts",
     ];
 
-    private readonly TemporaryFolder _folder = new();
     private int _count;
 
     private static IEnumerable<ClusterOption> Switches => ClusterOptions.All.Where(static option => !Elsewhere.Contains(option.Name));
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void The_table_has_each_call_on_a_cluster() => Assert.Empty(
@@ -135,11 +131,11 @@ public sealed class NothingIgnoredTests : IDisposable
     [InlineData("timerMaxDelaySec", "60", "local only, because RocketMQ 4.9.8 doesn't read them: timerMaxDelaySec")]
     [InlineData("aKeyOfTomorrow", "1", "no known release reads aKeyOfTomorrow")]
     public void A_setting_that_the_release_ignores_is_named(string key, string value, string words) => Assert.Contains(
-        words, new PlanPublisher(_folder["out"], "compose")
+        words, new PlanPublisher(Folder["out"], "compose")
             .Publish(PlanPublisher.Usual with { Settings = [new(null, key, value)] }, "image-tag=4.9.8"));
 
     [Fact]
-    public void A_store_outside_the_volume_is_refused() => Assert.Contains("outside the volume", new PlanPublisher(_folder.Path, "compose")
+    public void A_store_outside_the_volume_is_refused() => Assert.Contains("outside the volume", new PlanPublisher(Folder.Path, "compose")
         .Refusal(PlanPublisher.Usual with { Settings = [new(null, "storePathRootDir", "/srv/store")] }));
 
     [Fact]
@@ -178,7 +174,7 @@ public sealed class NothingIgnoredTests : IDisposable
     private (List<(string Path, string Text)> Files, string Summary) Publish(
         string kind, string[] switches, Action<IResourceBuilder<RocketMQClusterResource>>? call)
     {
-        var folder = _folder[$"{_count++}/out"];
+        var folder = Folder[$"{_count++}/out"];
         string[] hosts = kind == "hosts" ? ["--hosts", "10.0.0.1,10.0.0.2,10.0.0.3"] : [];
         var summary = Published.To(folder, ["--publish", kind, .. hosts, .. switches], call);
         return ([.. Published.Files(folder)

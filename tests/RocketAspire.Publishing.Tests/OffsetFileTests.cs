@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;
@@ -9,7 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Each way to start Apache's broker gives it the offsets of its last run, in the file that <c>enableLmq</c> selects.</summary>
-public sealed class OffsetFileTests : IDisposable
+public sealed class OffsetFileTests : FolderCase
 {
     private const string Plain = "consumerOffset.json";
     private const string Lmq = "lmqConsumerOffset.json";
@@ -28,28 +27,24 @@ public sealed class OffsetFileTests : IDisposable
         new(false, [(Plain, 0), (Lmq, 600)], Plain),
     ];
 
-    private readonly TemporaryFolder _folder = new();
-
     // Java's format escapes these characters.
-    private string Store => _folder["消息:1"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Store => Folder["消息:1"];
 
     [Fact]
     public async Task A_container_carries_the_offsets_over()
     {
         MakeLauncher();
-        foreach (var (name, text) in ContainerFiles.Scripts) File.WriteAllText(_folder[name], text);
+        foreach (var (name, text) in ContainerFiles.ScriptsWith(offsetsRepair: false)) File.WriteAllText(Folder[name], text);
         Dictionary<string, string> environment =
-            new() { ["HOME"] = _folder.Path, ["ROCKETMQ_HOME"] = _folder["rocketmq"], ["POD_IP"] = "127.0.0.1" };
+            new() { ["HOME"] = Folder.Path, ["ROCKETMQ_HOME"] = Folder["rocketmq"], ["POD_IP"] = "127.0.0.1" };
 
         await AssertCasesAsync(Store, [Cases[1], Cases[7]], hasLmq => RunAsync(hasLmq, "run-node.sh", "mqbroker", "-c", "broker.conf"));
         await AssertCasesAsync(Store, Cases, hasLmq => RunAsync(hasLmq, "-c", ". ./access.sh && carry_offsets broker.conf"));
 
         async Task RunAsync(bool hasLmq, params string[] words)
         {
-            File.WriteAllText(_folder["broker.conf"], Settings(hasLmq));
-            var (code, output) = await Programs.RunAsync(_folder.Path, environment, "sh", words);
+            File.WriteAllText(Folder["broker.conf"], Settings(hasLmq));
+            var (code, output) = await Programs.RunAsync(Folder.Path, environment, "sh", words);
             Assert.True(code == 0, output);
         }
     }
@@ -58,9 +53,9 @@ public sealed class OffsetFileTests : IDisposable
     public async Task A_host_carries_the_offsets_over()
     {
         MakeLauncher();
-        new PlanPublisher(_folder["out"], "hosts") { Hosts = "127.0.0.1" }.Publish(ClusterPlan.Named("single", "c")!);
-        var (host, conf) = (_folder["out/127.0.0.1"], _folder["root/etc/rocketmq/broker-a.properties"]);
-        Dictionary<string, string> environment = new() { ["PREFIX"] = _folder["root"], ["ROCKETMQ_HOME"] = _folder["rocketmq"] };
+        new PlanPublisher(Folder["out"], "hosts") { Hosts = "127.0.0.1" }.Publish(ClusterPlan.Named("single", "c")!);
+        var (host, conf) = (Folder["out/127.0.0.1"], Folder["root/etc/rocketmq/broker-a.properties"]);
+        Dictionary<string, string> environment = new() { ["PREFIX"] = Folder["root"], ["ROCKETMQ_HOME"] = Folder["rocketmq"] };
         Assert.Equal(0, (await Programs.RunAsync(host, environment, "sh", "install.sh")).Code);
 
         // Containers run the same function, with all cases.
@@ -73,10 +68,10 @@ public sealed class OffsetFileTests : IDisposable
     }
 
     [Fact]
-    public Task An_AppHost_carries_the_offsets_over() => AssertCasesAsync(_folder["data/broker-a/store"], Cases, hasLmq =>
+    public Task An_AppHost_carries_the_offsets_over() => AssertCasesAsync(Folder["data/broker-a/store"], Cases, hasLmq =>
     {
         // Without its file of the earlier case, the broker would keep enableLmq.
-        File.Delete(_folder["data/broker-a/broker.conf"]);
+        File.Delete(Folder["data/broker-a/broker.conf"]);
         StartLocally(hasLmq ? ["enableLmq=true"] : []);
         return Task.CompletedTask;
     });
@@ -87,7 +82,7 @@ public sealed class OffsetFileTests : IDisposable
         StartLocally("configManagerVersion=v1");
         // A broker that has written nothing has nothing to lose.
         StartLocally("configManagerVersion=v2", "enableLmq=true");
-        Directory.CreateDirectory(_folder["data/broker-a/store"]);
+        Directory.CreateDirectory(Folder["data/broker-a/store"]);
 
         StartLocally();
         var kept = StartLocally();
@@ -95,7 +90,7 @@ public sealed class OffsetFileTests : IDisposable
 
         Assert.Equal(("v2", "true"), (kept.Get("configManagerVersion"), kept.Get("enableLmq")));
         Assert.StartsWith("configManagerVersion of broker-a was v2", refusal.Message);
-        Assert.Equal(kept.Write(), File.ReadAllText(_folder["data/broker-a/broker.conf"]));
+        Assert.Equal(kept.Write(), File.ReadAllText(Folder["data/broker-a/broker.conf"]));
     }
 
     private static async Task AssertCasesAsync(string store, Case[] cases, Func<bool, Task> start)
@@ -127,8 +122,8 @@ public sealed class OffsetFileTests : IDisposable
         {
             Settings = [.. settings.Select(static one => one.Split('=')).Select(static pair => new BrokerSetting(null, pair[0], pair[1]))],
         };
-        var planned = TopologyPlanner.Place(plan, new ApachePlacement(new(5, 3, 3), "127.0.0.1", 0, _folder["data"]), out _)!;
-        return DataFolder.Write(planned, _folder["data"], static _ => { }).Brokers[0].Conf;
+        var planned = TopologyPlanner.Place(plan, new ApachePlacement(new(5, 3, 3), "127.0.0.1", 0, Folder["data"]), out _)!;
+        return DataFolder.Write(planned, Folder["data"], static _ => { }).Brokers[0].Conf;
     }
 
     private string Settings(bool hasLmq) =>
@@ -138,8 +133,8 @@ public sealed class OffsetFileTests : IDisposable
     private void MakeLauncher()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
-        Directory.CreateDirectory(_folder["rocketmq/bin"]);
-        foreach (var launcher in (string[])["mqnamesrv", "mqbroker"]) File.WriteAllText(_folder["rocketmq/bin/" + launcher], "exit 0\n");
+        Directory.CreateDirectory(Folder["rocketmq/bin"]);
+        foreach (var launcher in (string[])["mqnamesrv", "mqbroker"]) File.WriteAllText(Folder["rocketmq/bin/" + launcher], "exit 0\n");
     }
 
     /// <summary>The store's files, each with its age in seconds, and the one whose offsets the broker must get.</summary>

@@ -1,18 +1,13 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>What can't be published is told in one line with exit code 2, and nothing is written.</summary>
-public sealed class RefusalTests : IDisposable
+public sealed class RefusalTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("--publish helm", "--publish: 'helm' is not allowed; allowed: hosts, compose, kubernetes")]
     [InlineData("--publish hosts --hosts 10.0.0.1,10.0.0.2", "--publish hosts: --output-path DIR is missing")]
@@ -64,29 +59,29 @@ public sealed class RefusalTests : IDisposable
     )]
     public void Settings_that_don_t_go_together_are_told(string args, string line)
     {
-        Assert.Equal(line, Published.Refusal(args.Replace("OUT", _folder["out"], StringComparison.Ordinal).Split(' ')));
-        Assert.Empty(Directory.EnumerateFileSystemEntries(_folder.Path));
+        Assert.Equal(line, Published.Refusal(args.Replace("OUT", Folder["out"], StringComparison.Ordinal).Split(' ')));
+        Assert.Empty(Directory.EnumerateFileSystemEntries(Folder.Path));
     }
 
     [Fact]
     public void A_folder_that_holds_something_stays_as_it_is()
     {
-        File.WriteAllText(_folder["mine"], "x");
-        Assert.Equal($"--output-path {_folder.Path}: isn't empty; nothing is overwritten", Refused(_folder.Path));
-        Assert.Equal([_folder["mine"]], Directory.EnumerateFileSystemEntries(_folder.Path));
+        File.WriteAllText(Folder["mine"], "x");
+        Assert.Equal($"--output-path {Folder.Path}: isn't empty; nothing is overwritten", Refused(Folder.Path));
+        Assert.Equal([Folder["mine"]], Directory.EnumerateFileSystemEntries(Folder.Path));
     }
 
     [Fact]
     public void A_file_in_the_folders_place_is_told()
     {
-        File.WriteAllText(_folder["mine"], "x");
-        Assert.Equal($"--output-path {_folder["mine"]}: is a file", Refused(_folder["mine"]));
+        File.WriteAllText(Folder["mine"], "x");
+        Assert.Equal($"--output-path {Folder["mine"]}: is a file", Refused(Folder["mine"]));
         Assert.StartsWith(
-            $"--output-path {_folder["mine/out"]}: can't be written: ",
-            Refused(_folder["mine/out"]),
+            $"--output-path {Folder["mine/out"]}: can't be written: ",
+            Refused(Folder["mine/out"]),
             StringComparison.Ordinal
         );
-        Assert.Equal("x", File.ReadAllText(_folder["mine"]));
+        Assert.Equal("x", File.ReadAllText(Folder["mine"]));
     }
 
     [Theory]
@@ -94,27 +89,27 @@ public sealed class RefusalTests : IDisposable
     [InlineData(true)]
     public void A_write_that_fails_half_way_leaves_nothing(bool exists)
     {
-        if (exists) Directory.CreateDirectory(_folder["out"]);
+        if (exists) Directory.CreateDirectory(Folder["out"]);
         // The second file needs a folder where the first one lies.
         var error = Assert.Throws<RocketMQSettingException>(() =>
-            OutputFolder.Renew(_folder["out"], [new PublishedFile("a", "1"), new PublishedFile("a/b", "2")])
+            OutputFolder.Renew(Folder["out"], [new PublishedFile("a", "1"), new PublishedFile("a/b", "2")])
         );
-        Assert.StartsWith($"{_folder["out"]}: can't be written: ", error.Message, StringComparison.Ordinal);
-        Assert.Equal(exists ? [_folder["out"]] : [], Directory.EnumerateFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories));
+        Assert.StartsWith($"{Folder["out"]}: can't be written: ", error.Message, StringComparison.Ordinal);
+        Assert.Equal(exists ? [Folder["out"]] : [], Directory.EnumerateFileSystemEntries(Folder.Path, "*", SearchOption.AllDirectories));
     }
 
     [Fact]
     public void An_empty_folder_is_filled_and_stays_the_same_folder()
     {
-        Directory.CreateDirectory(_folder["out"]);
+        Directory.CreateDirectory(Folder["out"]);
         if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(_folder["out"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        OutputFolder.Renew(_folder["out"], [new PublishedFile("a/b", "1"), new PublishedFile("c", "2", IsExecutable: true)]);
-        Assert.Equal([(".rocketaspire-files", "a/b\nc\n"), ("a/b", "1"), ("c", "2")], Published.Files(_folder["out"]));
+            File.SetUnixFileMode(Folder["out"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        OutputFolder.Renew(Folder["out"], [new PublishedFile("a/b", "1"), new PublishedFile("c", "2", IsExecutable: true)]);
+        Assert.Equal([(".rocketaspire-files", "a/b\nc\n"), ("a/b", "1"), ("c", "2")], Published.Files(Folder["out"]));
         if (!OperatingSystem.IsWindows())
         {
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(_folder["out"]));
-            Assert.True(File.GetUnixFileMode(_folder["out/c"]).HasFlag(UnixFileMode.UserExecute));
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(Folder["out"]));
+            Assert.True(File.GetUnixFileMode(Folder["out/c"]).HasFlag(UnixFileMode.UserExecute));
         }
     }
 

@@ -1,17 +1,17 @@
+using System.Text;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Publishing;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>A folder that is published again and again.</summary>
-public sealed class RenewedFolderTests : IDisposable
+public sealed class RenewedFolderTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
+    /// <summary>The comment "订单" in GBK.</summary>
+    private static readonly byte[] GbkComment = [.. "# "u8, 0xB6, 0xA9, 0xB5, 0xA5, .. "\n"u8];
 
-    private string Out => _folder["out/rocketmq"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Out => Folder["out/rocketmq"];
 
     [Fact]
     public void Publishing_again_replaces_its_own_files_and_keeps_those_of_the_user()
@@ -24,7 +24,7 @@ public sealed class RenewedFolderTests : IDisposable
             [(".rocketaspire-files", "a\nconf/b\nnew\n"), ("a", "2"), ("conf/b", "2"), ("conf/mine", "mine"), ("new", "2")],
             Published.Files(Out)
         );
-        Assert.Equal([Out], Directory.EnumerateFileSystemEntries(_folder["out"]));
+        Assert.Equal([Out], Directory.EnumerateFileSystemEntries(Folder["out"]));
     }
 
     [Fact]
@@ -60,6 +60,37 @@ public sealed class RenewedFolderTests : IDisposable
         Assert.Equal("COMPOSE_PROJECT_NAME=shop\nPAY_SERVICE_SECRET=2\n", File.ReadAllText(file));
     }
 
+    [Theory]
+    [InlineData(".env")]
+    [InlineData(".gitignore")]
+    [InlineData(".gitattributes")]
+    public void The_users_comment_in_GBK_keeps_its_bytes(string name)
+    {
+        var file = Path.Combine(Out, name);
+        OutputFolder.Renew(Out, [new("a", "1")]);
+        File.WriteAllBytes(file, GbkComment);
+        OutputFolder.Renew(Out, [new(name, "OURS=é\n")]);
+        byte[] expected = [.. "OURS=é\n"u8, .. GbkComment];
+        Assert.Equal(expected, File.ReadAllBytes(file));
+    }
+
+    [Fact]
+    public void Added_ignore_rules_keep_the_bytes_of_a_comment_in_GBK()
+    {
+        File.WriteAllBytes(Folder[".gitignore"], GbkComment);
+        IgnoreRules.ForServiceSecrets(Folder["rocketmq"]);
+        byte[] expected = [.. GbkComment, .. ".env.*\nvalues.*.yaml\n"u8];
+        Assert.Equal(expected, File.ReadAllBytes(Folder[".gitignore"]));
+    }
+
+    [Fact]
+    public void An_ignore_file_in_UTF16_becomes_one_that_git_reads()
+    {
+        File.WriteAllText(Folder[".gitignore"], "# 订单\n", Encoding.Unicode);
+        IgnoreRules.ForServiceSecrets(Folder["rocketmq"]);
+        Assert.Equal("# 订单\n.env.*\nvalues.*.yaml\n"u8.ToArray(), File.ReadAllBytes(Folder[".gitignore"]));
+    }
+
     [Fact]
     public void A_renewal_that_fails_half_way_leaves_the_former_files()
     {
@@ -68,6 +99,6 @@ public sealed class RenewedFolderTests : IDisposable
         var error = Assert.Throws<RocketMQSettingException>(() => OutputFolder.Renew(Out, [new("a", "2"), new("a/b", "2")]));
         Assert.StartsWith($"{Out}: can't be written: ", error.Message, StringComparison.Ordinal);
         Assert.Equal([(".rocketaspire-files", "a\n"), ("a", "1")], Published.Files(Out));
-        Assert.Equal([Out], Directory.EnumerateFileSystemEntries(_folder["out"]));
+        Assert.Equal([Out], Directory.EnumerateFileSystemEntries(Folder["out"]));
     }
 }

@@ -1,27 +1,23 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>The settings of TLS and the user's certificates reach each node in the form that Apache reads.</summary>
-public sealed class TlsTests : IDisposable
+public sealed class TlsTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void Certificates_and_options_reach_the_nodes_and_git_ignores_the_key(string kind)
     {
-        var publisher = new PlanPublisher(_folder["out"], kind);
+        var publisher = new PlanPublisher(Folder["out"], kind);
 
         var summary = publisher.Publish(Enforcing("first", "first"));
 
-        var files = Published.Files(_folder["out"]);
+        var files = Published.Files(Folder["out"]);
         var all = string.Concat(files.Select(static file => file.Text));
         Assert.Contains("-Dtls.server.mode=enforcing", all);
         Assert.Contains("tls.test.mode.enable=false", all);
@@ -38,19 +34,19 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public void Git_ignores_the_only_copy_of_the_key_that_a_deployment_carries_to_its_volume()
     {
-        new PlanPublisher(_folder["out"], "compose") { CarriesFiles = true }.Publish(Enforcing("first", "first"));
+        new PlanPublisher(Folder["out"], "compose") { CarriesFiles = true }.Publish(Enforcing("first", "first"));
 
-        var files = Published.Files(_folder["out"]);
-        var key = Convert.ToBase64String(File.ReadAllBytes(_folder["out/tls/server.key.pem"]));
+        var files = Published.Files(Folder["out"]);
+        var key = Convert.ToBase64String(File.ReadAllBytes(Folder["out/tls/server.key.pem"]));
         Assert.Equal("carried/prepare.env", Assert.Single(files, file => file.Text.Contains(key)).Path);
         Assert.Contains((".gitignore", "server.key.pem\nprepare.env\n"), files);
-        Assert.DoesNotContain("./", File.ReadAllText(_folder["out/docker-compose.yml"]));
+        Assert.DoesNotContain("./", File.ReadAllText(Folder["out/docker-compose.yml"]));
     }
 
     [Fact]
     public void What_would_leave_a_node_unprotected_is_refused()
     {
-        var publisher = new PlanPublisher(Directory.CreateDirectory(_folder["out"]).FullName, "compose");
+        var publisher = new PlanPublisher(Directory.CreateDirectory(Folder["out"]).FullName, "compose");
         var plan = Enforcing("first", "first");
 
         Assert.Contains("is not the key", publisher.Refusal(Enforcing("first", "second")));
@@ -65,21 +61,21 @@ public sealed class TlsTests : IDisposable
     private ClusterPlan Enforcing(string certificate, string key)
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
-        foreach (var name in ((string[])[certificate, key]).Where(name => !File.Exists(_folder[name + ".key"])))
+        foreach (var name in ((string[])[certificate, key]).Where(name => !File.Exists(Folder[name + ".key"])))
         {
             using var pair = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             using var made = new CertificateRequest("CN=rocketmq", pair, HashAlgorithmName.SHA256)
                 .CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
-            File.WriteAllText(_folder[name + ".crt"], made.ExportCertificatePem());
-            File.WriteAllText(_folder[name + ".key"], pair.ExportECPrivateKeyPem());
+            File.WriteAllText(Folder[name + ".crt"], made.ExportCertificatePem());
+            File.WriteAllText(Folder[name + ".key"], pair.ExportECPrivateKeyPem());
         }
 
         return PlanPublisher.Usual with
         {
             Settings =
             [
-                new(null, "tls.server.mode", "enforcing"), new(null, "tls.server.certPath", _folder[certificate + ".crt"]),
-                new(null, "tls.server.keyPath", _folder[key + ".key"]),
+                new(null, "tls.server.mode", "enforcing"), new(null, "tls.server.certPath", Folder[certificate + ".crt"]),
+                new(null, "tls.server.keyPath", Folder[key + ".key"]),
             ],
         };
     }

@@ -1,16 +1,14 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Publishing.Tests.Renewal;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>What <c>rocketmq publish</c> makes of a topics file, of its own folder, and of an AppHost's.</summary>
-public sealed class ToolPublisherTests : IDisposable
+public sealed class ToolPublisherTests : FolderCase
 {
     private const string Billing = "ROCKETMQ_BILLING_SECRET";
 
@@ -30,14 +28,11 @@ public sealed class ToolPublisherTests : IDisposable
 
     private static readonly string[] OfAppHost = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"];
 
-    private readonly TemporaryFolder _folder = new();
     private readonly Dictionary<string, string> _environment = [];
 
-    private string Out => _folder["out"];
+    private string Out => Folder["out"];
 
     private IReadOnlyDictionary<string, string> Secrets => FormerFolder.Open(Out).Secrets;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void It_creates_the_usual_accounts_and_those_of_the_file_and_keeps_all_without_the_file()
@@ -49,7 +44,7 @@ public sealed class ToolPublisherTests : IDisposable
             ["ROCKETMQ_NODES_KEY", "ROCKETMQ_NODES_SECRET", "ROCKETMQ_ADMINISTRATOR_SECRET", "ROCKETMQ_APPLICATION_SECRET", Billing],
             Secrets.Keys);
         Assert.Equal(5, Secrets.Values.Distinct().Count());
-        Assert.Contains("allow 'billing' 'All' 'Topic:Wages' 'Deny' ''\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+        Assert.Contains("allow 'billing' 'All' 'Topic:Wages' 'Deny' ''\n", File.ReadAllText(Folder["out/10.0.0.1/setup.sh"]));
         Assert.Contains("nothing changes", Publish(null));
         Assert.Equal(files, Published.Files(Out));
     }
@@ -60,10 +55,10 @@ public sealed class ToolPublisherTests : IDisposable
         Publish("accounts: [{ name: service-billing }]");
 
         Assert.Contains("the brokers keep it until you run rocketmq account delete service-billing", Publish("accounts: []"));
-        Assert.EndsWith("set_up 'nodes-'\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+        Assert.EndsWith("set_up 'nodes-'\n", File.ReadAllText(Folder["out/10.0.0.1/setup.sh"]));
 
         Published.To(Out, OfAppHost);
-        Assert.EndsWith("set_up 'nodes-|service-'\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+        Assert.EndsWith("set_up 'nodes-|service-'\n", File.ReadAllText(Folder["out/10.0.0.1/setup.sh"]));
     }
 
     [Fact]
@@ -71,7 +66,7 @@ public sealed class ToolPublisherTests : IDisposable
     {
         Publish(null, "image-tag=4.9.8");
 
-        Assert.EndsWith("set_up\n", File.ReadAllText(_folder["out/10.0.0.1/setup.sh"]));
+        Assert.EndsWith("set_up\n", File.ReadAllText(Folder["out/10.0.0.1/setup.sh"]));
     }
 
     [Fact]
@@ -82,7 +77,7 @@ public sealed class ToolPublisherTests : IDisposable
         Assert.EndsWith(
             $"  - accessKey: billing\n    secretKey: \"${{{Billing}}}\"\n    admin: false\n    defaultTopicPerm: PUB\n"
             + "    defaultGroupPerm: DENY\n    topicPerms:\n      - \"Wages=DENY\"\n    groupPerms:\n      - \"bills=SUB\"\n",
-            File.ReadAllText(_folder["out/10.0.0.1/conf/plain_acl.yml"]));
+            File.ReadAllText(Folder["out/10.0.0.1/conf/plain_acl.yml"]));
     }
 
     [Fact]
@@ -139,7 +134,7 @@ public sealed class ToolPublisherTests : IDisposable
         Published.To(Out, OfAppHost);
 
         Assert.Equal(secrets, Secrets);
-        Assert.Contains("Topic:Wages", File.ReadAllText(_folder["out/topics.yml"]));
+        Assert.Contains("Topic:Wages", File.ReadAllText(Folder["out/topics.yml"]));
         Assert.Contains("an AppHost has published this folder", Refusal(null));
     }
 
@@ -155,7 +150,7 @@ public sealed class ToolPublisherTests : IDisposable
         Published.To(Out, OfAppHost);
         Published.To(Out, OfAppHost);
 
-        var rules = File.ReadLines(_folder["out/10.0.0.1/setup.sh"])
+        var rules = File.ReadLines(Folder["out/10.0.0.1/setup.sh"])
             .Where(static line => line.StartsWith("allow '", StringComparison.Ordinal));
         Assert.Equal(["allow 'application' 'Pub' 'Topic:Orders'"], rules);
     }
@@ -181,8 +176,8 @@ public sealed class ToolPublisherTests : IDisposable
     {
         string[] all = ["publish=hosts", "output-path=" + Out, "hosts=10.0.0.1,10.0.0.2", .. switches];
         var given = all.Select(static one => one.Split('=', 2)).Select(static pair => new GivenSetting(pair[0], "--" + pair[0], pair[1]));
-        if (topics is not null) File.WriteAllText(_folder["topics.yml"], topics);
-        var declared = topics is null ? null : TopicsFile.Read(_folder["topics.yml"], "topics.yml");
+        if (topics is not null) File.WriteAllText(Folder["topics.yml"], topics);
+        var declared = topics is null ? null : TopicsFile.Read(Folder["topics.yml"], "topics.yml");
         var request = PublishRequest.From(RocketMQSettings.Read([.. given]))!;
         var publisher = new ToolPublisher(request, PlanPublisher.Usual, declared, _environment.GetValueOrDefault);
         var said = new StringWriter();

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft.Simulation;
 
-/// <summary>How leaders come and go.</summary>
 public sealed class LeaderScripts
 {
     [Fact]

@@ -1,6 +1,5 @@
 namespace RocketAspire.Raft.Simulation;
 
-/// <summary>What a machine's disk loses.</summary>
 internal enum Loss
 {
     Everything,

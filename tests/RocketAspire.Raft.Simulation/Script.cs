@@ -35,7 +35,6 @@ internal sealed class Script
 
     public SimNetwork Network => World.Network;
 
-    /// <summary>All but these.</summary>
     public SimNode[] Others(params SimNode[] nodes) => [.. Nodes.Except(nodes)];
 
     public SimNode WaitForLeader(int limitMs = 5000, SimNode? otherThan = null)

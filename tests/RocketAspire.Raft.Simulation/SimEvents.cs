@@ -13,8 +13,6 @@ internal enum SimEventKind
     Action,
 }
 
-/// <param name="Kind">What happens.</param>
-/// <param name="Node">To which node.</param>
 /// <param name="Life">Of which of its processes; -1 for any.</param>
 /// <param name="Payload">A message, a peer's id or an action.</param>
 internal readonly record struct SimEvent(SimEventKind Kind, int Node, int Life, object? Payload);

@@ -1,16 +1,14 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Remoting.Tests;
 
-/// <summary>Requests that arrive together, and the processors that serve them at once.</summary>
 public sealed class CombinedWorkTests
 {
     private const int Combining = 9002;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Requests_that_arrive_together_are_served_together_and_one_that_comes_alone_is_served_at_once()
@@ -48,7 +46,7 @@ public sealed class CombinedWorkTests
             Assert.Equal(0, wire.Length);
         }
 
-        var sent = new ReadOnlySequence<byte>(wire.ToArray());
+        var sent = new ReadOnlySpan<byte>(wire.ToArray());
         var opaques = new List<int>();
         while (RemotingFrame.TryRead(ref sent, out var command)) opaques.Add(command.Opaque);
         Assert.Equal([1, 2], opaques);
@@ -101,7 +99,7 @@ public sealed class CombinedWorkTests
         {
             length += await peer.GetStream().ReadAsync(received.AsMemory(length), Ct).AsTask().WaitAsync(Loopback.Long, Ct);
             answers.Clear();
-            var rest = new ReadOnlySequence<byte>(received, 0, length);
+            var rest = new ReadOnlySpan<byte>(received, 0, length);
             while (RemotingFrame.TryRead(ref rest, out var answer)) answers.Add(answer);
         }
 

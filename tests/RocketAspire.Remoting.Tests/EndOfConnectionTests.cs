@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -8,8 +9,6 @@ namespace RocketAspire.Remoting.Tests;
 
 public sealed class EndOfConnectionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_call_without_answer_times_out_by_the_clock_and_the_next_one_works()
     {

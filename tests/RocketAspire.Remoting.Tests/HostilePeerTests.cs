@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -9,8 +10,6 @@ namespace RocketAspire.Remoting.Tests;
 [TestClass(DisableParallelization = true)]
 public sealed class HostilePeerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("000000030000000000")]
     [InlineData("FFFFFFFF0000000000")]
@@ -293,8 +292,8 @@ public sealed class HostilePeerTests
         var frame = new byte[4 + System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(prefix)];
         prefix.CopyTo(frame, 0);
         await FillAsync(socket, frame.AsMemory(4));
-        var sequence = new ReadOnlySequence<byte>(frame);
-        Assert.True(RemotingFrame.TryRead(ref sequence, out var command));
+        var bytes = new ReadOnlySpan<byte>(frame);
+        Assert.True(RemotingFrame.TryRead(ref bytes, out var command));
         return command;
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -8,8 +9,6 @@ namespace RocketAspire.Remoting.Tests;
 
 public sealed class InvokeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(SerializeType.Json)]
     [InlineData(SerializeType.RocketMQ)]

@@ -4,7 +4,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Remoting.Tests;
 
-public sealed class KeptFileTests
+public sealed class KeptFileTests : TemporaryFolderCase
 {
     private const string Old = "{\"a\":1}";
     private const string New = "{\"a\":1,\"b\":2}";
@@ -12,8 +12,7 @@ public sealed class KeptFileTests
     [Fact]
     public void Damage_at_any_place_leaves_the_copy()
     {
-        using var folder = new TemporaryFolder();
-        var path = folder["f.json"];
+        var path = Folder["f.json"];
         for (var at = 0; at < New.Length; at++)
         {
             foreach (var zeroed in (bool[])[true, false])
@@ -40,13 +39,12 @@ public sealed class KeptFileTests
     [Fact]
     public void Without_an_intact_copy_the_damage_is_told()
     {
-        using var folder = new TemporaryFolder();
-        Assert.Null(new KeptFile(folder["none"]).Read(Decode, out var damage));
+        Assert.Null(new KeptFile(Folder["none"]).Read(Decode, out var damage));
         Assert.Null(damage);
-        File.WriteAllText(folder["f"], "");
-        File.WriteAllText(folder["f.bak"], "{");
-        Assert.Null(new KeptFile(folder["f"]).Read(Decode, out damage));
-        Assert.Equal($"{folder["f"]}: it is empty; {folder["f.bak"]}: it is cut", damage);
+        File.WriteAllText(Folder["f"], "");
+        File.WriteAllText(Folder["f.bak"], "{");
+        Assert.Null(new KeptFile(Folder["f"]).Read(Decode, out damage));
+        Assert.Equal($"{Folder["f"]}: it is empty; {Folder["f.bak"]}: it is cut", damage);
     }
 
     private static string Decode(byte[] content) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Remoting.Tests;
@@ -46,7 +47,7 @@ internal sealed class Loopback : IAsyncDisposable
     }
 
     public ValueTask<RemotingCommand> InvokeAsync(RemotingCommand request, TimeSpan? timeout = null) =>
-        Client.InvokeAsync(Address, request, timeout ?? Long, TestContext.Current.CancellationToken);
+        Client.InvokeAsync(Address, request, timeout ?? Long, Ct);
 
     public async ValueTask DisposeAsync()
     {
@@ -55,7 +56,6 @@ internal sealed class Loopback : IAsyncDisposable
     }
 }
 
-/// <summary>A processor made of a function.</summary>
 internal sealed class Processor : IRequestProcessor
 {
     private readonly Func<RemotingConnection, RemotingCommand, CancellationToken, ValueTask<RemotingCommand?>> _process;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -16,8 +17,6 @@ public sealed class OutputBudgetTests
     private const int Requests = 200;
     private const int AnswerBytes = 256 * 1024;
     private const long BudgetBytes = 4 * 1024 * 1024;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Many_peers_that_do_not_read_share_one_budget_and_get_all_once_they_read()

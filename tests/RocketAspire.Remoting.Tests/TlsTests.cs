@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
@@ -10,7 +11,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Remoting.Tests;
 
-/// <summary>TLS and plain connections on one port.</summary>
 public sealed class TlsTests : IAsyncDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(20);
@@ -18,8 +18,6 @@ public sealed class TlsTests : IAsyncDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly List<IAsyncDisposable> _started = [];
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public async ValueTask DisposeAsync()
     {
@@ -310,7 +308,7 @@ public sealed class TlsTests : IAsyncDisposable
         var tls = TlsServer.Create(settings, TimeProvider.System, NullLoggerFactory.Instance, TimeSpan.FromMilliseconds(20));
         var server = await RemotingServer.StartAsync(
             [new(IPAddress.Loopback, 0)],
-            new RequestDispatcher([new Echo()], NullLogger.Instance),
+            new RequestDispatcher([Echo], NullLogger.Instance),
             new RemotingServerOptions { Tls = tls },
             NullLoggerFactory.Instance,
             Ct
@@ -320,18 +318,8 @@ public sealed class TlsTests : IAsyncDisposable
         return server.BoundEndpoints[0].ToString();
     }
 
-    private sealed class Echo : IRequestProcessor
-    {
-        public int Code => 1;
+    private static Processor Echo => new(1, static request => request.CreateResponse(ResponseCode.Success, body: request.Body));
 
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        ) => ValueTask.FromResult<RemotingCommand?>(request.CreateResponse(ResponseCode.Success, body: request.Body));
-    }
-
-    /// <summary>A root that issues certificates into PEM files.</summary>
     private sealed class TestRoot
     {
         private readonly X509Certificate2 _certificate;

@@ -4,8 +4,6 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;

@@ -5,8 +5,6 @@ namespace RocketAspire.Scenarios.Long.Tests;
 /// <summary>Runs the scenarios on clusters outside this process.</summary>
 public sealed class OtherClusterTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>Explicit, because it changes a file of the repository, and many machines have ROCKETMQ_HOME set.</summary>
     /// <remarks>The results of <see cref="UnrecordedRelease"/> are compared instead.</remarks>
     [Fact(Explicit = true)]

@@ -1,10 +1,9 @@
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 using RocketAspire.TestSupport.Disks;
 using static RocketAspire.Store.Tests.StoreTesting;
 
 namespace RocketAspire.Store.Tests;
 
-/// <summary>Appends that share a write.</summary>
 public sealed class AppendCombinedTests
 {
     [Fact]

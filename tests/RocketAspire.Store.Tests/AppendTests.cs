@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 using static RocketAspire.Store.Tests.StoreTesting;
 
@@ -72,7 +72,7 @@ public sealed class AppendTests
         // It didn't fit behind the first message: the whole batch begins the next file.
         Assert.Equal((AppendStatus.Ok, 4096L, 1L), (batch.Status, batch.PhysicalOffset, batch.QueueOffset));
         Assert.Equal(store.MaxPhysicalOffset, batch.EndOffset);
-        Assert.True(await store.WaitFlushedAsync(batch.EndOffset, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(await store.WaitFlushedAsync(batch.EndOffset, TimeSpan.FromSeconds(20), Ct));
         await store.SeesAsync(4);
         Assert.Equal(
             AppendStatus.MessageTooLarge,
@@ -146,11 +146,7 @@ public sealed class AppendTests
                 ConsumeQueueFileSizeBytes = 20_000,
             }
         );
-        using var open = new ManualResetEventSlim();
-        device.BeforeFlush = path =>
-        {
-            if (path == FirstLogFile) open.Wait(Eventually.LongestHold);
-        };
+        using var open = HoldLogFlushes(device);
         var before = device.Flushes;
 
         var writers = Enumerable.Range(0, 200).Select(i => store.StoreAsync(Message($"m{i}", queueId: i % 4))).ToArray();

@@ -62,7 +62,7 @@ public sealed class DamageModelTests
         }
 
         var end = store.MaxPhysicalOffset;
-        Assert.True(await store.WaitFlushedAsync(end, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(await store.WaitFlushedAsync(end, TimeSpan.FromSeconds(20), Ct));
         store.CatchUp();
     }
 

@@ -5,7 +5,6 @@ using static RocketAspire.Store.Tests.StoreTesting;
 
 namespace RocketAspire.Store.Tests;
 
-/// <summary>Bytes that a disk changed, where the process that wrote them knows nothing of it.</summary>
 public sealed class DamageTests
 {
     private const string MarkersFile = "/store/consumequeue/RMQ_SYS_ROCKETASPIRE_TERM/0/00000000000000000000";

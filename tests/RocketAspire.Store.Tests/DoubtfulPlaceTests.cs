@@ -9,6 +9,7 @@ public sealed class DoubtfulPlaceTests
 {
     private const int QueueIdLowByte = MessageRecordView.QueueIdPosition + 3;
     private const int SysFlagLowByte = MessageRecordView.SysFlagPosition + 3;
+    private const int OffsetLowByte = MessageRecordView.QueueOffsetPosition + 7;
     private const int MagicByte = 4;
 
     // After a body of four bytes.
@@ -26,6 +27,8 @@ public sealed class DoubtfulPlaceTests
     [InlineData(0, TopicByte, 0x20)]
     [InlineData(2, TopicByte, 0x80)]
     [InlineData(2, SysFlagLowByte, MessageSysFlag.TransactionPrepared)]
+    [InlineData(0, OffsetLowByte - 3, 1)]
+    [InlineData(0, OffsetLowByte - 5, 1)]
     [InlineData(0, MagicByte, 1)]
     [InlineData(2, MagicByte, 1)]
     public async Task Its_queue_does_not_use_the_offset_again(int earlier, int at, int bit)
@@ -54,11 +57,21 @@ public sealed class DoubtfulPlaceTests
             first.AppendOk(Message("one", queueId: 1));
         }
 
-        Flip(await KillAsync(earlier: 1) + MessageRecordView.QueueOffsetPosition + 7, 2);
+        Flip(await KillAsync(earlier: 1) + OffsetLowByte, 2);
         await using var store = await OpenAsync(_device);
 
         Assert.Equal(["one", "earlier"], store.Bodies(queueId: 1));
         Assert.Equal(3, store.AppendOk(Message("next", queueId: 1)).QueueOffset);
+    }
+
+    [Fact]
+    public async Task A_far_offset_that_may_be_true_begins_its_queue_there()
+    {
+        Flip(await KillAsync(earlier: 0) + OffsetLowByte - 5, 3);
+
+        await using var store = await OpenAsync(_device);
+
+        Assert.Equal(1, store.ReadQueue("T", 1, 3L << 40, 32, 1 << 20, null).Count);
     }
 
     [Theory]

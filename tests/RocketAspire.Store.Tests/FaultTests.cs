@@ -6,14 +6,15 @@ namespace RocketAspire.Store.Tests;
 
 public sealed class FaultTests
 {
+    private readonly PowerLossDevice _device = new();
+
     [Fact]
     public async Task A_failed_sync_poisons_the_log_but_what_was_confirmed_is_still_read()
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         await store.StoreAsync(Message("safe"));
         await store.SeesAsync(1);
-        device.FailFlush = static path => path.Contains("commitlog", StringComparison.Ordinal);
+        _device.FailFlush = static path => path.Contains("commitlog", StringComparison.Ordinal);
 
         var lost = store.AppendOk(Message("lost"));
         await Assert.ThrowsAsync<StorePoisonedException>(() =>
@@ -21,7 +22,7 @@ public sealed class FaultTests
         );
 
         // The next sync would succeed without having written anything: it must not be asked.
-        device.FailFlush = null;
+        _device.FailFlush = null;
         await Assert.ThrowsAsync<StorePoisonedException>(() =>
             store.WaitFlushedAsync(lost.EndOffset, TimeSpan.FromSeconds(20), CancellationToken.None).AsTask()
         );
@@ -29,19 +30,18 @@ public sealed class FaultTests
         Assert.Equal(lost.PhysicalOffset, store.FlushedOffset);
         Assert.Equal(["safe"], store.Bodies());
         await store.DisposeAsync();
-        Assert.True(device.FileExists("/store/abort"));
+        Assert.True(_device.FileExists("/store/abort"));
 
-        device.PowerOff();
-        await using var again = await OpenAsync(device.PowerCycle());
+        _device.PowerOff();
+        await using var again = await OpenAsync(_device.PowerCycle());
         Assert.Equal("safe", again.Bodies()[0]);
     }
 
     [Fact]
     public async Task With_async_flush_a_failed_sync_poisons_too()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Options with { Flush = FlushMode.Async });
-        device.FailFlush = static path => path.Contains("commitlog", StringComparison.Ordinal);
+        await using var store = await OpenAsync(_device, Options with { Flush = FlushMode.Async });
+        _device.FailFlush = static path => path.Contains("commitlog", StringComparison.Ordinal);
 
         store.AppendOk(Message("one"));
 
@@ -51,16 +51,15 @@ public sealed class FaultTests
     [Fact]
     public async Task A_failed_write_leaves_nothing_behind_and_the_next_one_works()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         var before = await store.StoreAsync(Message("before"));
-        device.FailWrite = static path => path == FirstLogFile;
+        _device.FailWrite = static path => path == FirstLogFile;
 
         Assert.Equal(AppendStatus.WriteFailed, store.Append(Message("never")).Status);
 
-        device.FailWrite = null;
+        _device.FailWrite = null;
         Assert.Equal(before.EndOffset, store.MaxPhysicalOffset);
-        Assert.True(device.Content(FirstLogFile)!.AsSpan((int)before.EndOffset).IndexOfAnyExcept((byte)0) < 0);
+        Assert.True(_device.Content(FirstLogFile)!.AsSpan((int)before.EndOffset).IndexOfAnyExcept((byte)0) < 0);
         Assert.Equal(1, (await store.StoreAsync(Message("after"))).QueueOffset);
         await store.SeesAsync(2);
         Assert.Equal(["before", "after"], store.Bodies());
@@ -69,16 +68,15 @@ public sealed class FaultTests
     [Fact]
     public async Task A_full_disk_is_a_status_and_room_lets_appends_go_on()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await store.StoreAsync(Message("one"));
         await store.SeesAsync(1);
-        device.CapacityBytes = 0;
+        _device.CapacityBytes = 0;
 
         Assert.Equal(AppendStatus.DiskFull, store.Append(Message("two")).Status);
         Assert.Equal(AppendStatus.DiskFull, store.Append(Message("two")).Status);
 
-        device.CapacityBytes = long.MaxValue;
+        _device.CapacityBytes = long.MaxValue;
         await store.StoreAsync(Message("three"));
         await store.SeesAsync(2);
         Assert.Equal(["one", "three"], store.Bodies());
@@ -87,15 +85,14 @@ public sealed class FaultTests
     [Fact]
     public async Task Queues_that_cannot_be_written_catch_up_when_they_can()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await store.StoreAsync(Message("one"));
         await store.SeesAsync(1);
-        device.FailWrite = static path => path.Contains("consumequeue", StringComparison.Ordinal);
+        _device.FailWrite = static path => path.Contains("consumequeue", StringComparison.Ordinal);
 
         await store.StoreAsync(Message("two"));
         await store.StoreAsync(Message("three", queueId: 1));
-        device.FailWrite = null;
+        _device.FailWrite = null;
 
         await store.SeesAsync(2);
         await store.SeesAsync(1, queueId: 1);
@@ -105,31 +102,29 @@ public sealed class FaultTests
     [Fact]
     public async Task Queues_that_a_checkpoint_could_not_write_are_written_by_a_later_one()
     {
-        var device = new PowerLossDevice();
         var options = Options with { CheckpointIntervalMs = 1 };
-        await using var store = await OpenAsync(device, options);
+        await using var store = await OpenAsync(_device, options);
         var failures = 0;
-        device.FailWrite = path => path.Contains("consumequeue", StringComparison.Ordinal) && Interlocked.Increment(ref failures) > 0;
+        _device.FailWrite = path => path.Contains("consumequeue", StringComparison.Ordinal) && Interlocked.Increment(ref failures) > 0;
         await store.StoreAsync(Message("one"));
         await store.SeesAsync(1);
         await Eventually.TrueAsync("a checkpoint to fail", () => Volatile.Read(ref failures) > 1);
-        device.FailWrite = null;
+        _device.FailWrite = null;
         await store.DisposeAsync();
 
-        Assert.False(device.FileExists("/store/abort"));
-        await using var again = await OpenAsync(device, options);
+        Assert.False(_device.FileExists("/store/abort"));
+        await using var again = await OpenAsync(_device, options);
         Assert.Equal(["one"], again.Bodies());
     }
 
     [Fact]
     public async Task A_failed_write_of_an_entry_that_arrived_during_a_checkpoint_does_not_end_all_checkpoints()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Options with { CheckpointIntervalMs = 1, Confirm = ConfirmMode.Manual });
+        await using var store = await OpenAsync(_device, Options with { CheckpointIntervalMs = 1, Confirm = ConfirmMode.Manual });
         var early = await store.StoreAsync(Message("early"));
         var late = await store.StoreAsync(Message("late", queueId: 1));
         var failures = 0;
-        device.FailWrite = path =>
+        _device.FailWrite = path =>
         {
             if (!path.Contains("consumequeue", StringComparison.Ordinal)) return false;
             // The checkpoint writes the first queue now, so it meets the second one only in its second pass.
@@ -142,42 +137,32 @@ public sealed class FaultTests
 
         store.SetConfirmOffset(early.EndOffset);
         await Eventually.TrueAsync("a checkpoint to fail", () => Volatile.Read(ref failures) > 0);
-        device.FailWrite = null;
+        _device.FailWrite = null;
         await store.DisposeAsync();
 
-        Assert.False(device.FileExists("/store/abort"));
+        Assert.False(_device.FileExists("/store/abort"));
     }
 
     [Fact]
     public async Task A_slow_sync_times_out_for_who_waits_and_holds_up_no_append()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Options with { Flush = FlushMode.Async });
-        using var open = new ManualResetEventSlim();
-        device.BeforeFlush = path =>
-        {
-            if (path == FirstLogFile) open.Wait(Eventually.LongestHold);
-        };
+        await using var store = await OpenAsync(_device, Options with { Flush = FlushMode.Async });
+        using var open = HoldLogFlushes(_device);
 
         var first = store.AppendOk(Message("one"));
-        Assert.False(await store.WaitFlushedAsync(first.EndOffset, TimeSpan.FromMilliseconds(30), TestContext.Current.CancellationToken));
+        Assert.False(await store.WaitFlushedAsync(first.EndOffset, TimeSpan.FromMilliseconds(30), Ct));
         store.AppendOk(Message("two"));
         await store.SeesAsync(2);
         open.Set();
 
-        Assert.True(await store.WaitFlushedAsync(first.EndOffset, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(await store.WaitFlushedAsync(first.EndOffset, TimeSpan.FromSeconds(20), Ct));
     }
 
     [Fact]
     public async Task Cancelling_stops_the_waiting_and_takes_nothing_back()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
-        using var open = new ManualResetEventSlim();
-        device.BeforeFlush = path =>
-        {
-            if (path == FirstLogFile) open.Wait(Eventually.LongestHold);
-        };
+        await using var store = await OpenAsync(_device);
+        using var open = HoldLogFlushes(_device);
         using var cancel = new CancellationTokenSource();
 
         var result = store.AppendOk(Message("one"));

@@ -81,7 +81,7 @@ public sealed class FileSystemTests
     public async Task A_folder_that_cannot_be_made_is_told_in_one_line()
     {
         using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["file"], "", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["file"], "", Ct);
 
         var error = await Assert.ThrowsAnyAsync<IOException>(() =>
             OpenAsync(new FileSystemDevice(), Options with { RootDirectory = Path.Combine(folder["file"], "store") })
@@ -126,12 +126,12 @@ public sealed class FileSystemTests
                 var path = "/store/config/topics.json";
                 device.CreateDirectory("/store");
                 device.FlushDirectory("/");
-                await new StateFile(path, device).WriteAsync("first"u8.ToArray(), TestContext.Current.CancellationToken);
+                await new StateFile(path, device).WriteAsync("first"u8.ToArray(), Ct);
                 device.PowerOffAt = device.Operations + at;
                 var written = false;
                 try
                 {
-                    await new StateFile(path, device).WriteAsync("second"u8.ToArray(), TestContext.Current.CancellationToken);
+                    await new StateFile(path, device).WriteAsync("second"u8.ToArray(), Ct);
                     written = true;
                 }
                 catch (IOException)
@@ -141,7 +141,7 @@ public sealed class FileSystemTests
 
                 device.PowerOff();
                 var after = device.PowerCycle();
-                var content = await new StateFile(path, after).ReadAsync(TestContext.Current.CancellationToken);
+                var content = await new StateFile(path, after).ReadAsync(Ct);
                 var text = content is null ? "nothing" : System.Text.Encoding.UTF8.GetString(content);
                 Assert.True(text == "second" || (!written && text == "first"), $"power off at {at}, seed {seed}: {text}");
             }
@@ -153,16 +153,16 @@ public sealed class FileSystemTests
     {
         using var folder = new TemporaryFolder();
         var file = new StateFile(folder["topics.json"], new FileSystemDevice());
-        Assert.Null(await file.ReadAsync(TestContext.Current.CancellationToken));
-        await file.WriteAsync("one"u8.ToArray(), TestContext.Current.CancellationToken);
-        await file.WriteAsync("two"u8.ToArray(), TestContext.Current.CancellationToken);
-        Assert.Equal("two"u8.ToArray(), await file.ReadAsync(TestContext.Current.CancellationToken));
+        Assert.Null(await file.ReadAsync(Ct));
+        await file.WriteAsync("one"u8.ToArray(), Ct);
+        await file.WriteAsync("two"u8.ToArray(), Ct);
+        Assert.Equal("two"u8.ToArray(), await file.ReadAsync(Ct));
 
-        await File.WriteAllTextAsync(folder["topics.json"], "", TestContext.Current.CancellationToken);
-        Assert.Equal("one"u8.ToArray(), await file.ReadAsync(TestContext.Current.CancellationToken));
-        Assert.Equal("one"u8.ToArray(), await file.ReadBackupAsync(TestContext.Current.CancellationToken));
+        await File.WriteAllTextAsync(folder["topics.json"], "", Ct);
+        Assert.Equal("one"u8.ToArray(), await file.ReadAsync(Ct));
+        Assert.Equal("one"u8.ToArray(), await file.ReadBackupAsync(Ct));
         File.Delete(folder["topics.json"]);
-        Assert.Equal("one"u8.ToArray(), await file.ReadAsync(TestContext.Current.CancellationToken));
+        Assert.Equal("one"u8.ToArray(), await file.ReadAsync(Ct));
     }
 
     private static async Task<long> DiskKilobytesAsync(string path)

@@ -9,15 +9,16 @@ namespace RocketAspire.Store.Tests;
 /// <summary>Bytes on disk, worked out by hand from Apache's layout.</summary>
 public sealed class FormatTests
 {
+    private readonly PowerLossDevice _device = new();
+
     // 2026-01-01T00:00:00Z in milliseconds.
     private const string StoreTime = "0000019B76DAA800";
 
     [Fact]
     public async Task Log_queue_index_and_checkpoint_have_these_bytes()
     {
-        var device = new PowerLossDevice();
         var time = new ManualTimeProvider();
-        await using (var store = await OpenAsync(device, time: time))
+        await using (var store = await OpenAsync(_device, time: time))
         {
             await store.StoreAsync(Message("hello", queueId: 2, tags: "A", uniqKey: "k"));
             await store.SeesAsync(1, queueId: 2);
@@ -27,21 +28,21 @@ public sealed class FormatTests
         const string Record = "00000072" + "DAA320A7" + "3610A686" + "00000002" + "00000000" + "0000000000000000" + "0000000000000000"
             + "00000000" + "0000000000000001" + "7F00000100002A9F" + StoreTime + "7F00000100002A9F" + "00000000" + "0000000000000000"
             + "00000005" + "68656C6C6F" + "01" + "54" + "0011" + "54414753" + "01" + "41" + "02" + "554E49515F4B4559" + "01" + "6B";
-        Assert.Equal(Record, Convert.ToHexString(device.Content(FirstLogFile)!.AsSpan(0, 0x72)));
-        Assert.Equal(4096, device.Content(FirstLogFile)!.Length);
+        Assert.Equal(Record, Convert.ToHexString(_device.Content(FirstLogFile)!.AsSpan(0, 0x72)));
+        Assert.Equal(4096, _device.Content(FirstLogFile)!.Length);
 
         // Offset 0, size, Java's hash of "A".
-        var queue = device.Content("/store/consumequeue/T/2/00000000000000000000")!;
+        var queue = _device.Content("/store/consumequeue/T/2/00000000000000000000")!;
         Assert.Equal(160, queue.Length);
         Assert.Equal("0000000000000000" + "00000072" + "0000000000000041", Convert.ToHexString(queue.AsSpan(0, 20)));
         Assert.True(queue.AsSpan(20).IndexOfAnyExcept((byte)0) < 0);
 
-        var checkpoint = device.Content("/store/checkpoint")!;
+        var checkpoint = _device.Content("/store/checkpoint")!;
         Assert.Equal(4096, checkpoint.Length);
         Assert.Equal(StoreTime + StoreTime + "0000000000000000", Convert.ToHexString(checkpoint.AsSpan(0, 24)));
 
         // Java's hash of "T#k" is (84*31 + 35)*31 + 107 = 81916: slot 81916 % 16 = 12 leads to entry 1.
-        var index = device.Content("/store/index/20260101000000000")!;
+        var index = _device.Content("/store/index/20260101000000000")!;
         Assert.Equal(40 + (16 * 4) + (20 * 20), index.Length);
         Assert.Equal(
             StoreTime + StoreTime + "0000000000000000" + "0000000000000000" + "00000001" + "00000002",
@@ -54,18 +55,17 @@ public sealed class FormatTests
     [Fact]
     public async Task A_queue_that_begins_late_is_filled_with_blank_entries()
     {
-        var device = new PowerLossDevice();
         var record = Message("m");
         record.QueueOffset = 10;
         var bytes = new byte[MessageRecordCodec.Measure(record)];
         MessageRecordCodec.Encode(record, bytes);
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         store.AppendRaw(0, bytes);
         await store.SeesAsync(11);
         Assert.Equal((10L, 11L), store.QueueBounds("T", 0));
         await store.DisposeAsync();
 
-        var queue = device.Content("/store/consumequeue/T/0/00000000000000000160")!;
+        var queue = _device.Content("/store/consumequeue/T/0/00000000000000000160")!;
         Assert.Equal("0000000000000000" + "7FFFFFFF" + "0000000000000000", Convert.ToHexString(queue.AsSpan(20, 20)));
         Assert.Equal(bytes.Length, BinaryPrimitives.ReadInt32BigEndian(queue.AsSpan(48)));
     }
@@ -75,10 +75,9 @@ public sealed class FormatTests
     [InlineData(true)]
     public async Task A_folder_that_Apache_wrote_is_opened_served_and_written_to(bool killed)
     {
-        var device = new PowerLossDevice();
-        var records = ApacheFolder(device, killed, dispatched: killed ? 3 : 5);
+        var records = ApacheFolder(_device, killed, dispatched: killed ? 3 : 5);
 
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
 
         Assert.Equal(killed, store.OpenedAfterUncleanStop);
         Assert.Equal(records.Sum(r => r.Length), store.MaxPhysicalOffset);
@@ -95,21 +94,20 @@ public sealed class FormatTests
     [Fact]
     public async Task What_another_broker_wrote_meanwhile_is_noticed()
     {
-        var device = new PowerLossDevice();
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             await store.StoreAsync(Message("m0", uniqKey: "u0"));
             await store.SeesAsync(1);
         }
 
         // As Apache would: a record behind, its queue entry, new times in the checkpoint, an orderly stop.
-        var at = FirstFree(device.Content(FirstLogFile)!);
+        var at = FirstFree(_device.Content(FirstLogFile)!);
         var record = Record("m1", 1, at);
-        Put(device, FirstLogFile, at, record);
-        Put(device, "/store/consumequeue/T/0/00000000000000000000", 20, Entry(at, record.Length));
-        Put(device, "/store/checkpoint", 0, [.. Int64(5_000_000), .. Int64(5_000_000), .. Int64(0)]);
+        Put(_device, FirstLogFile, at, record);
+        Put(_device, "/store/consumequeue/T/0/00000000000000000000", 20, Entry(at, record.Length));
+        Put(_device, "/store/checkpoint", 0, [.. Int64(5_000_000), .. Int64(5_000_000), .. Int64(0)]);
 
-        await using var again = await OpenAsync(device);
+        await using var again = await OpenAsync(_device);
 
         Assert.Equal(["m0", "m1"], again.Bodies());
         Assert.Equal(2, again.AppendOk(Message("m2")).QueueOffset);

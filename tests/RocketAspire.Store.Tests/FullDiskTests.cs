@@ -175,7 +175,7 @@ public sealed class FullDiskTests
     {
         var device = new PowerLossDevice { IsFullFor = static _ => true };
         var file = new StateFile("/config/state.json", device);
-        await Assert.ThrowsAsync<StorageFullException>(() => file.WriteAsync("{ }"u8.ToArray(), TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<StorageFullException>(() => file.WriteAsync("{ }"u8.ToArray(), Ct));
 
         var read = file.Read<string>(static _ => throw new FormatException("it ends early"));
 

@@ -48,7 +48,7 @@ public sealed class InvariantTests
 
         Assert.Equal(
             $"the message at {wrong.PhysicalOffset} got offset 1 of T/0, which has given out the offsets below 3",
-            await invariants.Broken.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken));
+            await invariants.Broken.WaitAsync(Eventually.Limit, Ct));
         Assert.Equal(AppendStatus.Closed, log.Append(Message("m")).Status);
     }
 }

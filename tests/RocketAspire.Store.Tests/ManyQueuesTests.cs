@@ -6,15 +6,14 @@ using static RocketAspire.Store.Tests.StoreTesting;
 namespace RocketAspire.Store.Tests;
 
 /// <summary>A broker may have more queues than its process may have files open, and more than there is time to sync one by one.</summary>
-public sealed class ManyQueuesTests
+public sealed class ManyQueuesTests : TemporaryFolderCase
 {
     private const int Queues = 300;
 
     [Fact]
     public async Task More_queues_than_open_files_are_written_read_and_found_again()
     {
-        using var folder = new TemporaryFolder();
-        var options = Options with { RootDirectory = folder["store"], MaxOpenQueueFiles = 10, CheckpointIntervalMs = 20 };
+        var options = Options with { RootDirectory = Folder["store"], MaxOpenQueueFiles = 10, CheckpointIntervalMs = 20 };
         await using (var store = await OpenAsync(new FileSystemDevice(), options))
         {
             for (var round = 0; round < 3; round++)
@@ -24,7 +23,7 @@ public sealed class ManyQueuesTests
 
             for (var queue = 0; queue < Queues; queue++) await store.SeesAsync(3, queueId: queue);
             AssertHasAll(store);
-            if (OperatingSystem.IsLinux()) Assert.InRange(OpenFilesBelow(Path.Combine(folder["store"], "consumequeue")), 1, 11);
+            if (OperatingSystem.IsLinux()) Assert.InRange(OpenFilesBelow(Path.Combine(Folder["store"], "consumequeue")), 1, 11);
         }
 
         await using var again = await OpenAsync(new FileSystemDevice(), options);
@@ -34,12 +33,11 @@ public sealed class ManyQueuesTests
     [Fact]
     public async Task Readers_and_the_writer_close_each_others_files_and_miss_nothing()
     {
-        using var folder = new TemporaryFolder();
         await using var store = await OpenAsync(
             new FileSystemDevice(),
             Options with
             {
-                RootDirectory = folder["store"],
+                RootDirectory = Folder["store"],
                 MaxOpenQueueFiles = 2,
             }
         );
@@ -71,9 +69,8 @@ public sealed class ManyQueuesTests
     public async Task Many_changed_queues_are_synced_at_once()
     {
         if (!OperatingSystem.IsLinux()) Assert.Skip("Only Linux syncs a whole disk and tells of errors.");
-        using var folder = new TemporaryFolder();
         var device = new CountingDevice();
-        await using var store = await OpenAsync(device, Options with { RootDirectory = folder["store"] });
+        await using var store = await OpenAsync(device, Options with { RootDirectory = Folder["store"] });
         for (var queue = 0; queue < Queues; queue++) store.AppendOk(Message("x", queueId: queue));
         for (var queue = 0; queue < Queues; queue++) await store.SeesAsync(1, queueId: queue);
         await store.DisposeAsync();

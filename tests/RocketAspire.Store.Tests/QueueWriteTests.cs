@@ -3,7 +3,6 @@ using static RocketAspire.Store.Tests.StoreTesting;
 
 namespace RocketAspire.Store.Tests;
 
-/// <summary>When the entries of a queue reach its files.</summary>
 public sealed class QueueWriteTests
 {
     private static readonly StoreOptions Large = Options with

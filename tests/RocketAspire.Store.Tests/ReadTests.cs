@@ -89,11 +89,11 @@ public sealed class ReadTests
         };
 
         var waiting = store.AppendOk(Message("waiting"));
-        Assert.True(await reached.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken), "the store began no flush");
+        Assert.True(await reached.WaitAsync(Eventually.Limit, Ct), "the store began no flush");
         await store.SeesAsync(1);
         Assert.Equal(waiting.PhysicalOffset, store.ConfirmOffset);
         Assert.Null(store.ReadRecord(waiting.PhysicalOffset));
-        Assert.False(await store.WaitFlushedAsync(waiting.EndOffset, TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken));
+        Assert.False(await store.WaitFlushedAsync(waiting.EndOffset, TimeSpan.FromMilliseconds(20), Ct));
 
         open.Set();
         await store.SeesAsync(2);

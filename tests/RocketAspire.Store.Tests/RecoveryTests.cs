@@ -240,7 +240,7 @@ public sealed class RecoveryTests
         store.AppendTermMarker(3);
         await store.StoreAsync(Message("one"));
         var seven = store.AppendTermMarker(7);
-        Assert.True(await store.WaitFlushedAsync(seven.EndOffset, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(await store.WaitFlushedAsync(seven.EndOffset, TimeSpan.FromSeconds(20), Ct));
         var killed = device.ProcessKilled();
         await store.DisposeAsync();
 

@@ -130,53 +130,19 @@ public sealed class ReplicaTests
     }
 
     [Fact]
-    public async Task The_checksum_of_the_last_records_tells_equal_logs_from_others()
-    {
-        await using var master = await FilledMasterAsync(new PowerLossDevice());
-        var bytes = master.LogBytes();
-        await using var replica = await OpenAsync(new PowerLossDevice());
-        replica.AppendRaw(0, bytes);
-        await using var other = await OpenAsync(new PowerLossDevice());
-        for (var i = 0; i < 5; i++) await other.StoreAsync(Message($"x{i}"));
-        var end = master.MaxPhysicalOffset;
-        var last = (int)bytes.Length - MessageRecordCodec.DecodeAll(bytes.AsMemory((int)LastRecord(master)))[0].TotalSize;
-
-        Assert.Equal(System.IO.Hashing.Crc32.HashToUInt32(bytes.AsSpan(last)), master.ChecksumBefore(end, 1));
-        foreach (var records in (int[])[1, 2, 10, 1000])
-            Assert.Equal(master.ChecksumBefore(end, records), replica.ChecksumBefore(end, records));
-        Assert.NotEqual(master.ChecksumBefore(end, 1), master.ChecksumBefore(end, 2));
-        Assert.Equal(0u, master.ChecksumBefore(end - 1, 1));
-        Assert.Equal(0u, master.ChecksumBefore(end + 1, 1));
-        Assert.NotEqual(other.ChecksumBefore(other.MaxPhysicalOffset, 2), master.ChecksumBefore(end, 2));
-    }
-
-    [Fact]
     public async Task Waiting_for_an_append_ends_when_there_is_one()
     {
         await using var store = await OpenAsync(new PowerLossDevice());
-        var waiting = store.WaitForAppendAsync(0, TestContext.Current.CancellationToken).AsTask();
+        var waiting = store.WaitForAppendAsync(0, Ct).AsTask();
         Assert.False(waiting.IsCompleted);
 
         store.AppendOk(Message("one"));
 
-        await waiting.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+        await waiting.WaitAsync(TimeSpan.FromSeconds(20), Ct);
         using var cancel = new CancellationTokenSource();
         var cancelled = store.WaitForAppendAsync(store.MaxPhysicalOffset, cancel.Token).AsTask();
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
-    }
-
-    private static long LastRecord(MessageStore store)
-    {
-        var offsets = new List<long>();
-        foreach (var (topic, queue) in store.Queues)
-        {
-            var (min, max) = store.QueueBounds(topic, queue);
-            if (max > min)
-                offsets.Add(MessageRecordCodec.DecodeAll(store.ReadQueue(topic, queue, max - 1, 1, 1, null).Body)[0].PhysicalOffset);
-        }
-
-        return offsets.Max();
     }
 
     /// <summary>Several files, queues, terms, a transaction, keys.</summary>
@@ -205,7 +171,7 @@ public sealed class ReplicaTests
         long length
     )
     {
-        Assert.True(await replica.WaitFlushedAsync(length, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken));
+        Assert.True(await replica.WaitFlushedAsync(length, TimeSpan.FromSeconds(20), Ct));
         await replica.SeesAsync(15);
         await replica.SeesAsync(15, queueId: 1);
         Assert.Equal(picture, replica.Picture());

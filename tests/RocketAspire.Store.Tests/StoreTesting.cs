@@ -1,8 +1,11 @@
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store.Devices;
+using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Store.Tests;
 
@@ -74,7 +77,6 @@ internal static class StoreTesting
         return result;
     }
 
-    /// <summary>Bodies of a queue, in order.</summary>
     public static List<string> Bodies(this MessageStore store, string topic = "T", int queueId = 0)
     {
         var bodies = new List<string>();
@@ -133,5 +135,16 @@ internal static class StoreTesting
         }
 
         return bytes;
+    }
+
+    /// <summary>Flushes of the first log file wait until the returned event is set.</summary>
+    public static ManualResetEventSlim HoldLogFlushes(PowerLossDevice device)
+    {
+        var open = new ManualResetEventSlim();
+        device.BeforeFlush = path =>
+        {
+            if (path == FirstLogFile) open.Wait(Eventually.LongestHold);
+        };
+        return open;
     }
 }

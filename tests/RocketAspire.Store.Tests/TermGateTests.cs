@@ -8,6 +8,8 @@ namespace RocketAspire.Store.Tests;
 /// <summary>A log whose one writer is elected: who may append when, and what a follower's log keeps.</summary>
 public sealed class TermGateTests
 {
+    private readonly PowerLossDevice _device = new();
+
     private static readonly StoreOptions Elected = Options with { Confirm = ConfirmMode.Manual };
 
     [Fact]
@@ -97,12 +99,11 @@ public sealed class TermGateTests
     [Fact]
     public async Task A_term_whose_marker_cannot_be_written_stays_closed()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Elected);
+        await using var store = await OpenAsync(_device, Elected);
         store.CloseAppends();
-        device.FailWrite = static path => path == FirstLogFile;
+        _device.FailWrite = static path => path == FirstLogFile;
         Assert.Equal(AppendStatus.WriteFailed, store.OpenAppends(1).Status);
-        device.FailWrite = null;
+        _device.FailWrite = null;
         Assert.Equal(AppendStatus.NotLeader, store.Append(Message("a")).Status);
         Assert.Equal(AppendStatus.Ok, store.OpenAppends(1).Status);
     }
@@ -157,11 +158,10 @@ public sealed class TermGateTests
     [Fact]
     public async Task A_failed_sync_is_told_too()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Elected);
+        await using var store = await OpenAsync(_device, Elected);
         var told = 0;
         store.Flushed += () => Interlocked.Increment(ref told);
-        device.FailFlush = static path => path == FirstLogFile;
+        _device.FailFlush = static path => path == FirstLogFile;
         store.AppendOk(Message("a"));
         await Eventually.TrueAsync("the failure to be told", () => Volatile.Read(ref told) > 0);
         Assert.True(store.IsPoisoned);
@@ -171,18 +171,17 @@ public sealed class TermGateTests
     [Fact]
     public async Task A_base_keeps_the_terms_before_it_through_a_power_loss()
     {
-        var device = new PowerLossDevice();
-        await using (var store = await OpenAsync(device, Elected))
+        await using (var store = await OpenAsync(_device, Elected))
         {
             store.OpenAppends(1);
             store.AppendOk(Message("gone"));
             store.CloseAppends();
             await store.ResetToAsync(8192, [new TermEntry(2, 100), new TermEntry(5, 6000), new TermEntry(9, 8192)]);
             Assert.Equal([new TermEntry(2, 100), new TermEntry(5, 6000)], store.Terms.Entries);
-            device.PowerOff();
+            _device.PowerOff();
         }
 
-        await using var again = await OpenAsync(device.PowerCycle(), Elected);
+        await using var again = await OpenAsync(_device.PowerCycle(), Elected);
         Assert.Equal((8192, 8192), (again.MinPhysicalOffset, again.MaxPhysicalOffset));
         Assert.Equal([new TermEntry(2, 100), new TermEntry(5, 6000)], again.Terms.Entries);
     }
@@ -190,8 +189,7 @@ public sealed class TermGateTests
     [Fact]
     public async Task What_was_not_confirmed_is_not_read_after_a_restart_either()
     {
-        var device = new PowerLossDevice();
-        await using (var store = await OpenAsync(device, Elected))
+        await using (var store = await OpenAsync(_device, Elected))
         {
             store.OpenAppends(1);
             var first = await store.StoreAsync(Message("a"));
@@ -200,7 +198,7 @@ public sealed class TermGateTests
             await store.SeesAsync(1);
         }
 
-        await using var again = await OpenAsync(device, Elected);
+        await using var again = await OpenAsync(_device, Elected);
         Assert.Equal(["a"], again.Bodies());
         again.SetConfirmOffset(again.MaxPhysicalOffset);
         await again.SeesAsync(2);

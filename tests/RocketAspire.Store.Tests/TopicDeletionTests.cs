@@ -8,21 +8,20 @@ namespace RocketAspire.Store.Tests;
 
 public sealed class TopicDeletionTests
 {
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(20);
+    private readonly PowerLossDevice _device = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+    private static readonly TimeSpan Long = TimeSpan.FromSeconds(20);
 
     [Fact]
     public async Task A_deleted_topic_leaves_no_queue_and_one_of_its_name_begins_at_0()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await FillAsync(store, "T", 40);
         await FillAsync(store, "U", 3);
-        Assert.Contains(device.Paths(), static p => p.StartsWith("/store/consumequeue/T/", StringComparison.Ordinal));
+        Assert.Contains(_device.Paths(), static p => p.StartsWith("/store/consumequeue/T/", StringComparison.Ordinal));
 
         Assert.True(await DeleteAsync(store, "T"));
-        Assert.DoesNotContain(device.Paths(), static p => p.StartsWith("/store/consumequeue/T/", StringComparison.Ordinal));
+        Assert.DoesNotContain(_device.Paths(), static p => p.StartsWith("/store/consumequeue/T/", StringComparison.Ordinal));
         Assert.Equal(["U"], store.Queues.Select(static q => q.Topic).Distinct());
         Assert.Equal((0, 0), store.QueueBounds("T", 0));
         Assert.Equal(QueueReadStatus.NoMatchedLogicQueue, store.ReadQueue("T", 0, 0, 1, 1 << 20, null).Status);
@@ -37,13 +36,12 @@ public sealed class TopicDeletionTests
     [InlineData(true)]
     public async Task What_was_deleted_stays_so_when_queues_are_made_anew_from_the_log(bool killed)
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         await FillAsync(store, "T", 12);
         await FillAsync(store, "U", 3);
         Assert.True(await DeleteAsync(store, "T"));
         await FillAsync(store, "T", 2, "again");
-        var left = killed ? device.ProcessKilled() : device;
+        var left = killed ? _device.ProcessKilled() : _device;
         await store.DisposeAsync();
         left.DeleteDirectory("/store/consumequeue");
         left.DeleteFile("/store/rocketaspire.mark");
@@ -80,8 +78,7 @@ public sealed class TopicDeletionTests
     public async Task A_copy_of_the_log_drops_the_topic_at_the_same_place()
     {
         await using var master = await OpenAsync(new PowerLossDevice());
-        var device = new PowerLossDevice();
-        await using var slave = await OpenAsync(device);
+        await using var slave = await OpenAsync(_device);
         await FillAsync(master, "T", 7);
         await CopyAsync(master, slave);
         await slave.SeesAsync(7);
@@ -96,8 +93,7 @@ public sealed class TopicDeletionTests
     [Fact]
     public async Task A_copy_whose_deletion_is_cut_off_again_has_the_topic_back()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await FillAsync(store, "T", 7);
         await FillAsync(store, "U", 2);
         var before = store.MaxPhysicalOffset;
@@ -107,7 +103,7 @@ public sealed class TopicDeletionTests
         await store.SeesAsync(7);
         await store.SeesAsync(2, "U");
         Assert.Equal(7, store.Bodies().Count);
-        await using (var restarted = await OpenAsync(device.ProcessKilled())) Assert.Equal(store.Picture(), restarted.Picture());
+        await using (var restarted = await OpenAsync(_device.ProcessKilled())) Assert.Equal(store.Picture(), restarted.Picture());
         Assert.Equal(7, (await store.StoreAsync(Message("next"))).QueueOffset);
     }
 

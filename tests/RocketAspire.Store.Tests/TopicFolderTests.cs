@@ -7,12 +7,9 @@ using static RocketAspire.Store.Tests.StoreTesting;
 namespace RocketAspire.Store.Tests;
 
 /// <summary>Every valid topic has queues of its own, whatever names the file system allows.</summary>
-public sealed class TopicFolderTests : IDisposable
+public sealed class TopicFolderTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly CaseBlindDevice _device = new(new FileSystemDevice());
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("Orders", "orders")]
@@ -70,7 +67,7 @@ public sealed class TopicFolderTests : IDisposable
             Assert.True(await TopicDeletionTests.DeleteAsync(store, "orders"));
         }
 
-        Directory.CreateDirectory(_folder["consumequeue/Orders/0"]);
+        Directory.CreateDirectory(Folder["consumequeue/Orders/0"]);
         await using var again = await OpenStoreAsync();
         Assert.Equal(["1", "2"], again.Bodies("Orders"));
     }
@@ -102,8 +99,8 @@ public sealed class TopicFolderTests : IDisposable
         foreach (var body in bodies) await store.SeesAsync((await store.StoreAsync(Message(body, topic))).QueueOffset + 1, topic);
     }
 
-    private Task<MessageStore> OpenStoreAsync() => OpenAsync(_device, Options with { RootDirectory = _folder.Path });
+    private Task<MessageStore> OpenStoreAsync() => OpenAsync(_device, Options with { RootDirectory = Folder.Path });
 
     private IEnumerable<string> Folders() =>
-        _device.List(_folder["consumequeue"]).Select(static entry => entry.Name).Order(StringComparer.Ordinal);
+        _device.List(Folder["consumequeue"]).Select(static entry => entry.Name).Order(StringComparer.Ordinal);
 }

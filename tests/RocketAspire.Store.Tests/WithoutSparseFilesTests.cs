@@ -5,14 +5,11 @@ using static RocketAspire.Store.Tests.StoreTesting;
 namespace RocketAspire.Store.Tests;
 
 /// <summary>On exFAT, FAT and HFS+ a file uses as much disk as it is long.</summary>
-public sealed class WithoutSparseFilesTests : IDisposable
+public sealed class WithoutSparseFilesTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly FileSystemDevice _device = new() { UsesSparseFiles = false };
 
-    private StoreOptions Defaults => new() { RootDirectory = _folder.Path };
-
-    public void Dispose() => _folder.Dispose();
+    private StoreOptions Defaults => new() { RootDirectory = Folder.Path };
 
     [Fact]
     public async Task A_store_with_default_sizes_and_a_hundred_topics_takes_little_more_than_the_slots_of_its_index()
@@ -23,7 +20,7 @@ public sealed class WithoutSparseFilesTests : IDisposable
             await store.SeesAsync(1, "T99");
         }
 
-        var bytes = new DirectoryInfo(_folder.Path).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length);
+        var bytes = new DirectoryInfo(Folder.Path).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length);
         Assert.InRange(bytes, 1, 21_000_000);
 
         await using var again = await OpenAsync(_device, Defaults);
@@ -47,8 +44,8 @@ public sealed class WithoutSparseFilesTests : IDisposable
             Assert.Equal(store.MaxPhysicalOffset, store.LogBytes().Length);
         }
 
-        Directory.Delete(_folder["consumequeue"], recursive: true);
-        File.WriteAllBytes(_folder["abort"], []);
+        Directory.Delete(Folder["consumequeue"], recursive: true);
+        File.WriteAllBytes(Folder["abort"], []);
 
         await using var again = await OpenAsync(_device, options);
         Assert.All(Enumerable.Range(0, 4), queue => Assert.Equal(bodies, again.Bodies(queueId: queue)));
@@ -58,7 +55,7 @@ public sealed class WithoutSparseFilesTests : IDisposable
     public void A_file_reads_as_zeros_up_to_its_length_also_after_a_cut_and_after_it_was_closed()
     {
         const int Size = 1 << 20;
-        using var series = new FileSeries(_device, _folder.Path, Size, new OpenFiles(1));
+        using var series = new FileSeries(_device, Folder.Path, Size, new OpenFiles(1));
         series.Ensure(0);
         series.Write(0, "kept, cut"u8);
         series.CutTo(4);

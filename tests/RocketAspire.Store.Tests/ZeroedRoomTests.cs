@@ -16,7 +16,7 @@ public sealed class ZeroedRoomTests
     [InlineData(FlushMode.Sync, 20, false)]
     [InlineData(FlushMode.Sync, ManySyncs, true)]
     [InlineData(FlushMode.Async, ManySyncs, false)]
-    public async Task Only_a_log_whose_senders_often_wait_for_the_disk_takes_room_in_advance(FlushMode flush, int syncs, bool takesRoom)
+    internal async Task Only_a_log_whose_senders_often_wait_for_the_disk_takes_room_in_advance(FlushMode flush, int syncs, bool takesRoom)
     {
         var device = new PowerLossDevice();
         // Without small files of queues and index, which would count too.

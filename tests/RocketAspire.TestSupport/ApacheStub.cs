@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Text;
-using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.TestSupport;
 
@@ -19,7 +17,7 @@ public sealed class ApacheStub : IAsyncDisposable
 
     private const int V4_9_1 = 395;
 
-    private readonly List<RemotingServer> _servers = [];
+    private readonly StubCluster _nodes = new();
     private readonly int _version;
 
     private ApacheStub(int version) => _version = version;
@@ -28,10 +26,8 @@ public sealed class ApacheStub : IAsyncDisposable
 
     public string Broker { get; private set; } = "";
 
-    /// <summary>The codes of all requests so far.</summary>
     public ConcurrentQueue<int> Received { get; } = [];
 
-    /// <summary>The codes of the requests that got no answer.</summary>
     public ConcurrentQueue<int> Ignored { get; } = [];
 
     /// <summary>The answer with the runtime information waits for the task that this returns.</summary>
@@ -41,25 +37,12 @@ public sealed class ApacheStub : IAsyncDisposable
     public static async Task<ApacheStub> StartAsync(int version)
     {
         var stub = new ApacheStub(version);
-        stub.Broker = await stub.ServeAsync();
-        stub.NameServer = await stub.ServeAsync();
+        stub.Broker = await stub._nodes.ServeAllAsync(stub.AnswerAsync);
+        stub.NameServer = await stub._nodes.ServeAllAsync(stub.AnswerAsync);
         return stub;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var server in _servers) await server.DisposeAsync();
-    }
-
-    private async Task<string> ServeAsync()
-    {
-        var codes = typeof(RequestCode).GetFields().Select(static field => field.GetValue(null)).OfType<int>().Distinct();
-        var dispatcher = new RequestDispatcher(codes.Select(code => new Processor(code, this)), NullLogger.Instance);
-        var server = await RemotingServer.StartAsync(
-            [new IPEndPoint(IPAddress.Loopback, 0)], dispatcher, new(), NullLoggerFactory.Instance, CancellationToken.None);
-        _servers.Add(server);
-        return server.BoundEndpoints[0].ToString();
-    }
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
     private async ValueTask<RemotingCommand?> AnswerAsync(RemotingCommand request, CancellationToken cancellationToken)
     {
@@ -98,14 +81,5 @@ public sealed class ApacheStub : IAsyncDisposable
             RequestCode.CheckClientConfig or RequestCode.GetMaxOffset or RequestCode.GetNamesrvConfig => "",
             _ => null,
         };
-    }
-
-    private sealed class Processor(int code, ApacheStub stub) : IRequestProcessor
-    {
-        public int Code => code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
-            stub.AnswerAsync(request, cancellationToken);
     }
 }

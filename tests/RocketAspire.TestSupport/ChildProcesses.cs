@@ -4,7 +4,6 @@ using System.Runtime.InteropServices;
 
 namespace RocketAspire.TestSupport;
 
-/// <summary>Stops, pauses and awaits a process that a test started, on each system.</summary>
 public static partial class ChildProcesses
 {
     // Linux and macOS give these signals the same numbers.
@@ -51,7 +50,6 @@ public static partial class ChildProcesses
         else Send(process, Continue);
     }
 
-    /// <summary>Waits for its end.</summary>
     /// <exception cref="TimeoutException">It went on for a minute, and was killed.</exception>
     public static async Task EndedAsync(this Process process)
     {

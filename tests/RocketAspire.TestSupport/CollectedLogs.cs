@@ -9,7 +9,6 @@ public sealed class CollectedLogs : ILoggerFactory, ILogger
     private readonly ConcurrentQueue<string> _lines = new();
     private readonly ConcurrentQueue<string> _warnings = new();
 
-    /// <summary>The warnings and errors.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings];
 
     public bool Contains(string text) => _lines.Any(line => line.Contains(text, StringComparison.Ordinal));

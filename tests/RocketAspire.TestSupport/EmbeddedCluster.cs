@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport.Disks;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.TestSupport;
 
@@ -43,8 +42,6 @@ public sealed class EmbeddedCluster : IAsyncDisposable
 
     public RocketMQConnection Connection => _connection;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static Task<EmbeddedCluster> StartAsync(params string[] brokers) => StartWithAsync("", brokers);
 
     /// <param name="extra">Further lines of each broker.conf.</param>
@@ -66,7 +63,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
 
     public string Address(string broker = "broker-a") => _nodes[broker].Address;
 
-    public EmbeddedBroker Broker(string broker = "broker-a") =>
+    internal EmbeddedBroker Broker(string broker = "broker-a") =>
         _nodes[broker].Broker ?? throw new InvalidOperationException($"{broker} is stopped");
 
     /// <summary>Returns when the name server knows the broker again.</summary>

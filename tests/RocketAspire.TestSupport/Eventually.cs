@@ -9,7 +9,6 @@ public static class Eventually
     /// <summary>The longest that a test holds up the product, so that a test that fails meanwhile can still stop its server.</summary>
     public static readonly TimeSpan LongestHold = TimeSpan.FromMinutes(2);
 
-    /// <param name="what">What is waited for, in words for the failure.</param>
     /// <param name="condition">Asked every few milliseconds; less often in a long wait, since questions take processor time.</param>
     /// <param name="limit">Longest wait on the <see cref="TestClock"/>; <see cref="Limit"/> when not given.</param>
     /// <exception cref="TimeoutException">It didn't happen; the message says what.</exception>

@@ -33,7 +33,6 @@ public sealed class JavaNode : IAsyncDisposable
 
     public RunningProgram Program => _java;
 
-    /// <summary>Waits until the node prints that it has started.</summary>
     public async Task StartedAsync()
     {
         string[] successes = ["boot success", "startup successfully"];

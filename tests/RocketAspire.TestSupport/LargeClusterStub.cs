@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
@@ -52,12 +53,7 @@ public sealed class LargeClusterStub : IAsyncDisposable
 
     private int ReadQueuesOf(int n) => n == _numbers[^1] ? ReadQueues : 1;
 
-    private Task<string> ServeAsync(string node)
-    {
-        var codes = typeof(RequestCode).GetFields().Select(static field => field.GetValue(null)).OfType<int>().Distinct();
-        Func<RemotingCommand, RemotingCommand?> answer = request => Answer(node, request);
-        return _nodes.ServeAsync(codes.Select(code => (code, answer)));
-    }
+    private Task<string> ServeAsync(string node) => _nodes.ServeAllAsync((request, _) => new(Answer(node, request)));
 
     private RemotingCommand? Answer(string node, RemotingCommand request)
     {

@@ -18,7 +18,6 @@ public sealed class MemoryStorage : IDataStorage, IStorageInitializer, ICapOptio
     /// <summary>The storage can't store received messages.</summary>
     public bool IsBroken { get; set; }
 
-    /// <summary>How many received messages it didn't store.</summary>
     public int Refused { get; private set; }
 
     public IEnumerable<StatusName> Published => _published.Values.Select(static one => one.Status);

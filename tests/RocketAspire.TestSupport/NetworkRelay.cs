@@ -38,7 +38,6 @@ public sealed class NetworkRelay : IAsyncDisposable
     /// <summary>The address at which clients reach a node.</summary>
     public string AddressOf(string node) => _ports[node].Endpoint.ToString();
 
-    /// <summary>The number of connections that clients have opened.</summary>
     public int Accepted(string? node = null)
     {
         lock (_gate) return PortsOf(node).Sum(static port => port.Links.Count);

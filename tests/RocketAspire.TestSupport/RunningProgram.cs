@@ -61,7 +61,6 @@ public sealed class RunningProgram : IDisposable
         return program;
     }
 
-    /// <summary>Runs a program without input to its end.</summary>
     /// <exception cref="TimeoutException">It took longer, and was killed.</exception>
     public static async Task<(int Code, string Output, string Errors)> RunAsync(
         ProcessStartInfo start, TimeSpan limit, CancellationToken cancellationToken)
@@ -100,7 +99,6 @@ public sealed class RunningProgram : IDisposable
     }
 
     /// <summary>Waits for the end of the process and of its output, which its children may hold open.</summary>
-    /// <returns>The exit code.</returns>
     /// <exception cref="TimeoutException">It took longer, and still runs.</exception>
     public async Task<int> ExitAsync(TimeSpan limit)
     {

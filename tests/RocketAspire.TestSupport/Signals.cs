@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 
 namespace RocketAspire.TestSupport;
 
-/// <summary>Signals to processes that a test started, and what is left of them.</summary>
 public static partial class Signals
 {
     public const int Interrupt = 2;

@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -13,9 +12,18 @@ public sealed class StubCluster : IAsyncDisposable
 {
     private readonly List<IAsyncDisposable> _parts = [];
 
-    public async Task<string> ServeAsync(params IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)> table)
+    internal Task<string> ServeAsync(params IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)> table) =>
+        StartAsync(table.Select(static entry => new Stub(entry.Code, (request, _) => new(entry.Answer(request)))));
+
+    internal Task<string> ServeAllAsync(Func<RemotingCommand, CancellationToken, ValueTask<RemotingCommand?>> answer)
     {
-        var dispatcher = new RequestDispatcher(table.Select(static entry => new Stub(entry.Code, entry.Answer)), NullLogger.Instance);
+        var codes = typeof(RequestCode).GetFields().Select(static field => field.GetValue(null)).OfType<int>().Distinct();
+        return StartAsync(codes.Select(code => new Stub(code, answer)));
+    }
+
+    private async Task<string> StartAsync(IEnumerable<Stub> stubs)
+    {
+        var dispatcher = new RequestDispatcher(stubs, NullLogger.Instance);
         var server = await RemotingServer.StartAsync(
             [new IPEndPoint(IPAddress.Loopback, 0)],
             dispatcher,
@@ -51,7 +59,6 @@ public sealed class StubCluster : IAsyncDisposable
     }
     ));
 
-    /// <summary>Ends the server at that address, and its connections.</summary>
     public async Task StopAsync(string address) =>
         await _parts.OfType<RemotingServer>().Single(server => server.BoundEndpoints[0].ToString() == address).DisposeAsync();
 
@@ -63,7 +70,7 @@ public sealed class StubCluster : IAsyncDisposable
         for (var i = _parts.Count - 1; i >= 0; i--) await _parts[i].DisposeAsync();
     }
 
-    private sealed class Stub(int code, Func<RemotingCommand, RemotingCommand?> answer) : IRequestProcessor
+    private sealed class Stub(int code, Func<RemotingCommand, CancellationToken, ValueTask<RemotingCommand?>> answer) : IRequestProcessor
     {
         public int Code => code;
 
@@ -71,6 +78,6 @@ public sealed class StubCluster : IAsyncDisposable
             RemotingConnection connection,
             RemotingCommand request,
             CancellationToken cancellationToken
-        ) => new(answer(request));
+        ) => answer(request, cancellationToken);
     }
 }

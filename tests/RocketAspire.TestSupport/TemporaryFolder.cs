@@ -2,7 +2,6 @@ using System.Diagnostics;
 
 namespace RocketAspire.TestSupport;
 
-/// <summary>A folder of its own for one test, gone with it.</summary>
 public sealed class TemporaryFolder : IDisposable
 {
     private const string Prefix = "rocketaspire-test-";

@@ -47,7 +47,6 @@ public sealed class TestClock : TimeProvider
         }
     }
 
-    /// <summary>Lets this time pass on the running test's clock.</summary>
     public static Task DelayAsync(TimeSpan time) => Task.Delay(time, Current, TestContext.Current.CancellationToken);
 
     /// <summary>The clock can't see whether another process works, so it stays slow for the rest of the test.</summary>

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.TestSupport;
@@ -10,13 +10,13 @@ public static class TestPlans
     private const string SmallFiles = "mappedFileSizeCommitLog=16777216\nmaxHashSlotNum=1000\nmaxIndexNum=4000\n";
 
     /// <summary>For tests that count on each acknowledgement: on a busy machine, a slave can need more than the default of 1 s.</summary>
-    public static BrokerSetting LongSlaveTimeout { get; } = new(null, "slaveTimeout", "3000");
+    internal static BrokerSetting LongSlaveTimeout { get; } = new(null, "slaveTimeout", "3000");
 
     /// <summary>The same for a test server.</summary>
     public static Dictionary<string, string> WithLongSlaveTimeout => new() { [LongSlaveTimeout.Key] = LongSlaveTimeout.Value };
 
     /// <param name="settings">Further lines of each broker.conf.</param>
-    public static ClusterPlan Of(IEnumerable<BrokerGroup> groups, string settings = "") => new()
+    internal static ClusterPlan Of(IEnumerable<BrokerGroup> groups, string settings = "") => new()
     {
         ClusterName = "DefaultCluster",
         NameServers = 1,
@@ -24,5 +24,5 @@ public static class TestPlans
         Settings = [.. PropertiesFile.Parse(SmallFiles + settings).Lines.Select(static l => new BrokerSetting(null, l.Key, l.Value))],
     };
 
-    public static BrokerGroup Master(string name) => new MasterSlaveGroup(name, 0, Replication.Async);
+    internal static BrokerGroup Master(string name) => new MasterSlaveGroup(name, 0, Replication.Async);
 }

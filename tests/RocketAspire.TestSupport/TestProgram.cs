@@ -9,7 +9,6 @@ namespace RocketAspire.TestSupport;
 /// <summary>This assembly as a program, for tests that need another process: Windows has neither <c>sh</c> nor <c>kill</c>.</summary>
 public static partial class TestProgram
 {
-    /// <summary>Starts the program, with <see cref="Arguments"/>.</summary>
     public const string Command = "dotnet";
 
     /// <param name="words">

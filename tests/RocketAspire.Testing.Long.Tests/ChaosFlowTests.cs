@@ -162,7 +162,6 @@ public sealed class ChaosFlowTests
         /// <summary>The handled orders, each with the producer of the instance that handled it.</summary>
         public ConcurrentQueue<(Placed Payload, IRocketMQProducer Instance)> Deliveries { get; } = new();
 
-        /// <summary>The ids of the orders in the topic.</summary>
         public List<int> Stored { get; private set; } = [];
 
         public int Stopped => Volatile.Read(ref _stopped);

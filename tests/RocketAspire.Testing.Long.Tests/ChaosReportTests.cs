@@ -62,15 +62,13 @@ public sealed class ChaosReportTests
     }
 
     [Fact]
-    public async Task The_run_and_its_report_name_the_faults_that_All_leaves_out()
+    public async Task The_report_names_the_faults_that_the_options_leave_out()
     {
-        const string Missing = "CrashAtSend, CrashAtCommit, LateDuplicate, FailedCommit, UnacknowledgedSend";
-        var progress = new List<string>();
+        var faults = RocketMQFaults.Default & ~RocketMQFaults.Failover & ~RocketMQFaults.FailedCommit;
 
-        var report = await RocketMQChaos.RunAsync(One with { Faults = RocketMQFaults.All, Progress = progress.Add }, ShopAsync);
+        var report = await RocketMQChaos.RunAsync(One with { Faults = faults }, ShopAsync);
 
-        Assert.StartsWith($"This chaos test leaves out {Missing}.", progress[0], StringComparison.Ordinal);
-        Assert.Equal($"NOT TESTED, because Faults leaves them out: {Missing}", report.ToString().Split(Environment.NewLine)[1]);
+        Assert.Equal("NOT TESTED, because Faults leaves them out: Failover, FailedCommit", report.ToString().Split(Environment.NewLine)[1]);
     }
 
     private static async Task ShopAsync(RocketMQChaosRun run)

@@ -9,8 +9,6 @@ public sealed class CrashTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("SYNC_FLUSH", false, 1)]
     [InlineData("SYNC_FLUSH", true, 1)]

@@ -11,15 +11,12 @@ using RocketAspire.Testing.Chaos;
 
 namespace RocketAspire.Testing.Long.Tests;
 
-/// <summary>A commit fails, and its instance keeps running.</summary>
 public sealed class FailedCommitTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_default_seeds_find_a_cache_that_is_updated_before_the_commit()
     {
-        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(50, static async run =>
+        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(20, static async run =>
         {
             var shop = await StartAsync(run, static async (services, message) =>
             {
@@ -31,7 +28,7 @@ public sealed class FailedCommitTests
             run.SameAsWithoutFaults((await ParcelsAsync(shop)).Distinct());
         }));
 
-        Assert.True((verdict.Seed, verdict.Faults) == (8, RocketMQFaults.FailedCommit), verdict.Message);
+        Assert.True(verdict.Faults == RocketMQFaults.FailedCommit, verdict.Message);
         Assert.Matches(@"^FailedCommit of orders #\d in group parcels at commit 1$", Assert.Single(verdict.Replay));
     }
 

@@ -8,8 +8,6 @@ namespace RocketAspire.Testing.Long.Tests;
 [TestClass(DisableParallelization = true)]
 public sealed class LeftoverTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_hundred_servers_leave_no_port_folder_thread_or_memory()
     {

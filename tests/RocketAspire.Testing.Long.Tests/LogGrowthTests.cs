@@ -10,8 +10,6 @@ public sealed class LogGrowthTests
     private const int Messages = 20 * PerSecond;
     private const int Limit = 256 * 1024;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(3, 0)]
     [InlineData(0, 1)]

@@ -6,14 +6,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Testing.Long.Tests;
 
 /// <summary>What can't work ends with an exception that says what to do.</summary>
-public sealed class MisuseTests : IDisposable
+public sealed class MisuseTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_server_that_was_disposed_of_says_so()
     {
@@ -78,12 +72,12 @@ public sealed class MisuseTests : IDisposable
     [Fact]
     public async Task Two_servers_can_t_share_a_folder_but_one_can_follow_the_other()
     {
-        var options = new RocketMQTestServerOptions { Folder = _folder["data"] };
+        var options = new RocketMQTestServerOptions { Folder = Folder["data"] };
         await using (var first = await RocketMQTestServer.StartAsync(options, Ct))
         {
             var refused = await Assert.ThrowsAsync<RocketMQTestServerException>(() => RocketMQTestServer.StartAsync(options, Ct));
             Assert.StartsWith(
-                $"Another server uses the folder {_folder["data"]}. Give each test server a folder of its own",
+                $"Another server uses the folder {Folder["data"]}. Give each test server a folder of its own",
                 refused.Message, StringComparison.Ordinal);
             await using var producer = await Clients.ProducerAsync(first);
             await producer.SendAsync(Clients.Message("orders", "kept"), Ct);
@@ -129,12 +123,12 @@ public sealed class MisuseTests : IDisposable
     [Fact]
     public async Task A_folder_that_can_t_be_made_is_named()
     {
-        await File.WriteAllTextAsync(_folder["file"], "", Ct);
+        await File.WriteAllTextAsync(Folder["file"], "", Ct);
 
         var refused = await Assert.ThrowsAsync<RocketMQTestServerException>(
-            () => RocketMQTestServer.StartAsync(new() { Folder = _folder["file/data"] }, Ct));
+            () => RocketMQTestServer.StartAsync(new() { Folder = Folder["file/data"] }, Ct));
 
-        Assert.StartsWith($"The folder {_folder["file/data"]} can't be made", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The folder {Folder["file/data"]} can't be made", refused.Message, StringComparison.Ordinal);
         Assert.EndsWith(
             "Name a writable folder in RocketMQTestServerOptions.Folder, or leave it null for a private one.",
             refused.Message, StringComparison.Ordinal);
@@ -146,7 +140,7 @@ public sealed class MisuseTests : IDisposable
     public async Task A_wrong_setting_is_named(string key, string value)
     {
         var settings = new Dictionary<string, string> { [key] = value };
-        var options = new RocketMQTestServerOptions { Folder = _folder["data"], BrokerSettings = settings };
+        var options = new RocketMQTestServerOptions { Folder = Folder["data"], BrokerSettings = settings };
 
         var refused = await Assert.ThrowsAsync<RocketMQTestServerException>(() => RocketMQTestServer.StartAsync(options, Ct));
 

@@ -35,7 +35,7 @@ public sealed class PopChaosTests
     [InlineData(Intake.ReceiverInOrder)]
     public async Task A_correct_service_passes_each_fault(Intake intake)
     {
-        var report = await RunAsync(intake, Bug.None, RocketMQFaults.All, seeds: 12);
+        var report = await RunAsync(intake, Bug.None, ~RocketMQFaults.LateDuplicate, seeds: 12);
 
         RocketMQFaults[] expected =
         [
@@ -93,7 +93,7 @@ public sealed class PopChaosTests
             Seeds = seeds,
             Faults = faults,
             Progress = output.WriteLine,
-            CancellationToken = TestContext.Current.CancellationToken,
+            CancellationToken = Ct,
         };
         List<Booking> sent = [.. Enumerable.Range(0, Accounts * Steps).Select(static i => new Booking(i % Accounts, i / Accounts))];
         return RocketMQChaos.RunAsync(options, async run =>

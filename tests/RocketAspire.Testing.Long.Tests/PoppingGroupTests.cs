@@ -12,8 +12,6 @@ public sealed class PoppingGroupTests
 
     private readonly ConcurrentQueue<int> _attempts = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -11,8 +11,6 @@ namespace RocketAspire.Testing.Long.Tests;
 /// <summary>Clients of RocketMQ 5's gRPC protocol reach the server through a proxy.</summary>
 public sealed class ProxyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_remoting_client_sends_through_the_proxy()
     {

@@ -1,14 +1,10 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Testing.Long.Tests;
 
-/// <summary>A test server with <see cref="RocketMQTestServerOptions.BehaveLike"/>.</summary>
 public sealed class ReleaseTests
 {
     private static readonly RocketMQTestAccount Shop = new("shop-service", "shop-secret");
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("4.9", "V4_9_8", 1, 0)]

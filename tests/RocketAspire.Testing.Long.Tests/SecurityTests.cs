@@ -1,30 +1,25 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Testing.Long.Tests;
 
 /// <summary>Accounts, permissions and TLS as production has them.</summary>
-public sealed class SecurityTests : IDisposable
+public sealed class SecurityTests : TemporaryFolderCase
 {
     private static readonly RocketMQTestAccount Shop =
         new("shop-service", "shop-secret") { SendsTo = ["orders"], Consumes = [], Groups = [] };
     private static readonly RocketMQTestAccount Worker =
         new("worker-service", "worker-secret") { SendsTo = [], Consumes = ["orders"], Groups = ["workers"] };
 
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
-
-    [Theory]
-    [InlineData("TOOLS_CONSUMER")]
-    [InlineData(MessagePuller.DefaultGroup)]
-    public async Task An_account_that_is_limited_to_one_group_searches_a_topic(string group)
+    [Fact]
+    public async Task An_account_that_is_limited_to_the_group_of_tools_searches_a_topic()
     {
-        var reader = new RocketMQTestAccount("reader-service", "reader-secret") { SendsTo = [], Consumes = ["orders"], Groups = [group] };
+        var reader = new RocketMQTestAccount("reader-service", "reader-secret")
+        {
+            SendsTo = [],
+            Consumes = ["orders"],
+            Groups = ["TOOLS_CONSUMER"],
+        };
         await using var server = await RocketMQTestServer.StartAsync(new() { Accounts = [Shop, reader], AclVersion = 1 }, Ct);
         await server.CreateTopicAsync("orders", cancellationToken: Ct);
         await using var shop = await ProducerAsync(server, new AclCredentials(Shop.AccessKey, Shop.SecretKey));
@@ -94,7 +89,7 @@ public sealed class SecurityTests : IDisposable
     [Fact]
     public async Task Users_of_a_folder_that_is_kept_get_the_next_test_s_secrets()
     {
-        var options = new RocketMQTestServerOptions { Folder = _folder["data"], Accounts = [Shop], AclVersion = 2 };
+        var options = new RocketMQTestServerOptions { Folder = Folder["data"], Accounts = [Shop], AclVersion = 2 };
         await using (await RocketMQTestServer.StartAsync(options, Ct))
         {
         }

@@ -3,11 +3,8 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>Producers and consumers as an application has them.</summary>
 internal static class Clients
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static RocketMQMessage Message(string topic, string text) => new(topic, Encoding.UTF8.GetBytes(text));
 
     public static string Text(RocketMQReceivedMessage message) => Encoding.UTF8.GetString(message.Body.Span);

@@ -4,8 +4,6 @@ namespace RocketAspire.Testing.Tests;
 
 public sealed class ExpectNoMessagesTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task An_unchanged_topic_is_read_only_at_the_start_and_at_the_end()
     {

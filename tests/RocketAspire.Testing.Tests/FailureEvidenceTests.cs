@@ -8,7 +8,7 @@ public sealed class FailureEvidenceTests
     public async Task A_private_folder_stays_after_a_failed_invariant_and_the_log_names_it()
     {
         using var logs = new CollectedLogs();
-        var server = await RocketMQTestServer.StartAsync(new() { LoggerFactory = logs }, TestContext.Current.CancellationToken);
+        var server = await RocketMQTestServer.StartAsync(new() { LoggerFactory = logs }, Ct);
         var folder = server.Folder;
 
         await using (server) server.Brokers[0].Node!.Store.Invariants.Break("a reason");

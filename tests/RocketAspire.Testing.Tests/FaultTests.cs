@@ -1,13 +1,9 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>How an application copes with a broker that fails can be tried out.</summary>
 public sealed class FaultTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_broker_comes_back_at_its_address_with_its_messages()
     {

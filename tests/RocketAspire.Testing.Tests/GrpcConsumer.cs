@@ -28,7 +28,7 @@ internal sealed class GrpcConsumer : IAsyncDisposable
     /// <param name="liteTopic">Null: it reads the topic's queues.</param>
     public static async Task<GrpcConsumer> StartAsync(RocketMQTestServer server, string topic = "orders", string? liteTopic = null)
     {
-        var consumer = new GrpcConsumer(await RocketMQTestProxy.StartAsync(server, TestContext.Current.CancellationToken), topic);
+        var consumer = new GrpcConsumer(await RocketMQTestProxy.StartAsync(server, Ct), topic);
         var type = liteTopic is null ? ClientType.SimpleConsumer : ClientType.LitePushConsumer;
         var settings = new Settings
         {
@@ -92,5 +92,5 @@ internal sealed class GrpcConsumer : IAsyncDisposable
 
     private static CallOptions Options() => new(
         new Metadata { { "x-mq-client-id", "tester" }, { "x-mq-client-version", "5.2.1" }, { "x-mq-language", "DOT_NET" } },
-        DateTime.UtcNow.AddSeconds(60), TestContext.Current.CancellationToken);
+        DateTime.UtcNow.AddSeconds(60), Ct);
 }

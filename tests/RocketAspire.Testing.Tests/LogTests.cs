@@ -3,14 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>What the nodes log reaches the loggers of the test.</summary>
 public sealed class LogTests
 {
     [Fact]
     public async Task Each_node_logs_under_its_own_name()
     {
         using var logs = new Categories();
-        await using var server = await RocketMQTestServer.StartAsync(new() { LoggerFactory = logs }, TestContext.Current.CancellationToken);
+        await using var server = await RocketMQTestServer.StartAsync(new() { LoggerFactory = logs }, Ct);
 
         Assert.Contains(
             logs.Lines, line => line == ("RocketAspire.Testing.broker-a", $"Registered at name server {server.ConnectionString}"));

@@ -6,8 +6,6 @@ namespace RocketAspire.Testing.Tests;
 /// <summary>What a producer with default options does while synchronous masters lack their slaves.</summary>
 public sealed class MissingSlaveTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_send_without_a_key_moves_to_the_other_group_with_its_id()
     {

@@ -99,7 +99,7 @@ public sealed class ProgramStartTests
 
         var failure = await Record.ExceptionAsync(() => RocketMQChaos
             .RunAsync(new() { Timeout = TimeSpan.FromMilliseconds(200) }, run => run.StartServiceAsync("shop", 1, Create))
-            .WaitAsync(Eventually.LongestHold, TestContext.Current.CancellationToken));
+            .WaitAsync(Eventually.LongestHold, Ct));
         end.SetResult();
 
         Assert.Matches("The host of shop.* hasn't started in 0.6 s", failure?.Message);

@@ -3,11 +3,8 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>What a test does with a server most of the time.</summary>
 public sealed class RoundTripTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_goes_from_a_producer_through_the_server_to_a_consumer()
     {

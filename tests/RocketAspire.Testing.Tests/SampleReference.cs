@@ -1,11 +1,9 @@
-using System.Security.Cryptography;
-using System.Text;
 using RocketAspire.Testing.Chaos;
 using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>A run without faults that has a place for each variant of a fault. The recorded plans depend on it.</summary>
+/// <summary>A run without faults that has a place for each variant of a fault.</summary>
 internal static class SampleReference
 {
     public static ReferenceRun Create()
@@ -27,13 +25,6 @@ internal static class SampleReference
         }
 
         return reference;
-    }
-
-    /// <summary>Returns a hash of the faults of the seeds 0 to 99.</summary>
-    public static string Fingerprint(Func<int, List<PlannedFault>> plan)
-    {
-        var lines = Enumerable.Range(0, 100).Select(seed => string.Join("; ", plan(seed)));
-        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))))[..16];
     }
 
     private static TrackedMessage Message(string name, string type, string group, string service)

@@ -12,8 +12,6 @@ public sealed class SingleFaultTests
 
     private readonly ConcurrentQueue<string> _received = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(RocketMQFaults.LostAnswer, 0)]
     [InlineData(RocketMQFaults.Failover, 0)]

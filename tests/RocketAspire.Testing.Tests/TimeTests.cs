@@ -9,8 +9,6 @@ public sealed class TimeTests
 {
     private static readonly TimeSpan TwoHours = TimeSpan.FromHours(2);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_message_delayed_by_level_comes_when_the_clock_has_passed_its_time()
     {

@@ -3,11 +3,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Testing.Tests;
 
-/// <summary>Clusters of several brokers, one of which fails.</summary>
 public sealed class TopologyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_topic_has_queues_on_each_master_and_sends_go_on_at_the_one_that_is_left()
     {

@@ -9,14 +9,11 @@ public sealed class UnacknowledgedSendTests
 {
     private static readonly RocketMQChaosOptions Options = new() { Seeds = 1, Faults = RocketMQFaults.UnacknowledgedSend };
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
-    public async Task A_service_that_ignores_the_result_loses_a_message_with_a_default_seed()
+    public async Task A_service_that_ignores_the_result_loses_a_message()
     {
         var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(
-            new() { FirstSeed = 9, Seeds = 1 },
-            run => ShopAsync(run, throws: false, static async (producer, order) => await producer.SendAsync(order, Ct))));
+            Options, run => ShopAsync(run, throws: false, static async (producer, order) => await producer.SendAsync(order, Ct))));
 
         Assert.Equal(RocketMQFaults.UnacknowledgedSend, verdict.Faults);
         Assert.Matches(@"^UnacknowledgedSend of orders #\d$", Assert.Single(verdict.Replay));

@@ -8,8 +8,6 @@ public sealed class WrongServiceTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_service_that_sent_nothing_fails_both_assertions_of_the_first_example()
     {

@@ -19,8 +19,6 @@ public sealed class ApiServerTests : IDisposable
     private static string Programs => Environment.GetEnvironmentVariable("ROCKETASPIRE_TEST_KUBERNETES")
         ?? Path.Combine(Checkout.Root, "artifacts/kubernetes/bin");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_changed_publish_applies_whole_and_only_the_restart_deletes_pods_followers_first()
     {

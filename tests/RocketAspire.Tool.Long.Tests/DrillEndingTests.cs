@@ -1,12 +1,10 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Tool.Long.Tests;
 
 /// <summary>What <c>rocketmq drill</c> advises and leaves behind.</summary>
 public sealed class DrillEndingTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("applied", true)]
     [InlineData("failed", false)]

@@ -8,8 +8,6 @@ namespace RocketAspire.Tool.Long.Tests;
 /// <summary>Lite topics and long group names on brokers that behave like RocketMQ 5.5.</summary>
 public sealed class LiteDeliveryTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(null)]
     [InlineData("5.5")]

@@ -11,8 +11,6 @@ public sealed class ProcessTests(SharedCluster cluster)
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
     private static readonly string[] Up = ["up", "--port-offset", "auto", "-o", "json"];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Tail_ends_with_its_reader()
     {

@@ -11,7 +11,7 @@ public sealed class ReleaseCatalogueTests
     public async Task Each_operation_reports_what_is_in_force(string release)
     {
         await using var server = await RocketMQTestServer.StartAsync(
-            new() { Masters = 2, BehaveLike = release }, TestContext.Current.CancellationToken);
+            new() { Masters = 2, BehaveLike = release }, Ct);
         await CatalogueTests.WalkAsync(server.ConnectionString, null);
     }
 

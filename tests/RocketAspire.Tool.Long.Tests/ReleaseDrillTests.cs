@@ -12,8 +12,6 @@ namespace RocketAspire.Tool.Long.Tests;
 /// <summary><c>rocketmq drill</c> on imitations of releases, whose replicas copy offsets slowly or never.</summary>
 public sealed class ReleaseDrillTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("dledger")]
     [InlineData("2m-2s-sync")]

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Long.Tests;

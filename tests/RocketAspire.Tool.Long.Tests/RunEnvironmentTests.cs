@@ -2,13 +2,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Long.Tests;
 
-public sealed class RunEnvironmentTests : IDisposable
+public sealed class RunEnvironmentTests : TemporaryFolderCase
 {
     private static readonly string[] Run = [typeof(ToolHost).Assembly.Location, "run", "--proxy", "false", "--"];
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task The_command_keeps_the_HTTP_proxy_for_everything_but_loopback()
@@ -17,7 +13,7 @@ public sealed class RunEnvironmentTests : IDisposable
         var environment = new Dictionary<string, string> { ["https_proxy"] = proxy, ["no_proxy"] = "intranet.example" };
         string[] list = OperatingSystem.IsWindows() ? ["cmd", "/c", "set"] : ["env"];
 
-        var (_, output) = await Programs.RunAsync(_folder.Path, environment, "dotnet", [.. Run, .. list]);
+        var (_, output) = await Programs.RunAsync(Folder.Path, environment, "dotnet", [.. Run, .. list]);
 
         Assert.Contains($"https_proxy={proxy}", output, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("no_proxy=intranet.example,localhost,.localhost,127.0.0.1,::1", output, StringComparison.OrdinalIgnoreCase);
@@ -29,7 +25,7 @@ public sealed class RunEnvironmentTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such limit");
 
         var (code, output) = await Programs.RunAsync(
-            _folder.Path, null, "sh", ["-c", "ulimit -n 1000 && exec \"$@\"", "sh", "dotnet", .. Run, "true"]);
+            Folder.Path, null, "sh", ["-c", "ulimit -n 1000 && exec \"$@\"", "sh", "dotnet", .. Run, "true"]);
 
         Assert.True(code == 0, output);
         Assert.Contains("the limit of open files is 1000", output, StringComparison.Ordinal);

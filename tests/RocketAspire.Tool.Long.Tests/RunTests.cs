@@ -3,16 +3,10 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Long.Tests;
 
-public sealed class RunTests : IDisposable
+public sealed class RunTests : TemporaryFolderCase
 {
     private static readonly string Tool = typeof(ToolHost).Assembly.Location;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
-
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Two_commands_get_clusters_of_their_own_and_their_exit_codes_return()
@@ -25,7 +19,7 @@ public sealed class RunTests : IDisposable
         Assert.Equal((0, 4), (await with.ExitAsync(Limit), await without.ExitAsync(Limit)));
         Assert.Contains("broker-a", with.Output, StringComparison.Ordinal);
         Assert.Equal("", without.Output);
-        Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
+        Assert.Empty(Directory.GetDirectories(Folder.Path, "rocketmq-up-*"));
     }
 
     [Fact]
@@ -59,7 +53,7 @@ public sealed class RunTests : IDisposable
         run.Process.AskToStop();
 
         Assert.Equal(7, await run.ExitAsync(Limit));
-        Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
+        Assert.Empty(Directory.GetDirectories(Folder.Path, "rocketmq-up-*"));
     }
 
     [Fact]
@@ -76,12 +70,12 @@ public sealed class RunTests : IDisposable
     public async Task A_script_gets_its_arguments_unchanged()
     {
         string[] words = ["a|b&c", "two words"];
-        var script = _folder[OperatingSystem.IsWindows() ? "show.cmd" : "show"];
+        var script = Folder[OperatingSystem.IsWindows() ? "show.cmd" : "show"];
         await File.WriteAllTextAsync(
             script, OperatingSystem.IsWindows() ? "@echo %1\r\n@echo %2\r\n" : "#!/bin/sh\nprintf '%s\\n' \"$@\"\n", Ct);
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        using var run = Start(["--", _folder["show"], .. words]);
+        using var run = Start(["--", Folder["show"], .. words]);
 
         await run.ExitAsync(Limit);
         var lines = run.Output.TrimEnd().Split('\n');
@@ -90,6 +84,6 @@ public sealed class RunTests : IDisposable
 
     private RunningProgram Start(params string[] args) => new(new ProcessStartInfo("dotnet", [Tool, "run", .. args])
     {
-        Environment = { ["TMPDIR"] = _folder.Path, ["TMP"] = _folder.Path, ["NAMESRV_ADDR"] = "127.0.0.1:1" },
+        Environment = { ["TMPDIR"] = Folder.Path, ["TMP"] = Folder.Path, ["NAMESRV_ADDR"] = "127.0.0.1:1" },
     }.Stoppable());
 }

@@ -43,7 +43,7 @@ public sealed class SameClusterTests
                 BehaveLike = release,
                 Folder = isKept ? folder["server"] : null,
             },
-            TestContext.Current.CancellationToken);
+            Ct);
 
         Assert.Equal(cluster.Topology!.Brokers.Select(static node => node.Name), server.Brokers.Select(static node => node.Name));
         foreach (var node in cluster.Topology.Brokers)

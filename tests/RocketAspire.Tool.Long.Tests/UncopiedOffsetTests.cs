@@ -11,12 +11,10 @@ namespace RocketAspire.Tool.Long.Tests;
 /// <summary><c>doctor</c>, <c>verify</c> and <c>restart</c> on replicas of the engine, which as 5.5 copy no offsets.</summary>
 public sealed class UncopiedOffsetTests
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task As_5_5_both_checks_fail_and_a_restart_keeps_the_offset_of_a_stopped_group()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.5" }, Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.5" }, Ct);
         await EngineReplicationTests.ConsumeAsync(server);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder);
@@ -32,11 +30,11 @@ public sealed class UncopiedOffsetTests
         var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
         var restart = new RollingRestart(deployment, options, new(Eventually.Limit), static _ => { });
         restart.Named.AddRange(server.Brokers.Select(static broker => broker.Name));
-        Assert.Equal(3, await restart.RunAsync(Token));
+        Assert.Equal(3, await restart.RunAsync(Ct));
 
-        var leader = await server.WaitForLeaderAsync(cancellationToken: Token);
+        var leader = await server.WaitForLeaderAsync(cancellationToken: Ct);
         await using var connection = new RocketMQConnection(options);
-        var offsets = await new BrokerQueries(connection, Token).OffsetsAsync(leader.Address);
+        var offsets = await new BrokerQueries(connection, Ct).OffsetsAsync(leader.Address);
         Assert.NotEqual(deployment.Order[^1], leader.Name);
         Assert.Equal(1, offsets[new("Billing", "Orders", 0)]);
     }

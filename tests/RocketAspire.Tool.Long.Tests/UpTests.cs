@@ -35,7 +35,7 @@ public sealed class UpTests
         };
         using var call = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } };
         var method = $"http://{up.Answer.GetProperty("proxy")}/apache.rocketmq.v2.MessagingService/QueryRoute";
-        using var answer = await http.PostAsync(method, call, TestContext.Current.CancellationToken);
+        using var answer = await http.PostAsync(method, call, Ct);
         Assert.Equal("0", Assert.Single(answer.TrailingHeaders.GetValues("grpc-status")));
 
         await using var without = await LocalUp.StartAsync("--port-offset", "auto", "--proxy", "false");

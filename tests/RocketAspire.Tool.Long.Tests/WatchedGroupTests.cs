@@ -30,15 +30,14 @@ public sealed class WatchedGroupTests(SharedCluster cluster)
     [Fact]
     public async Task A_group_whose_handler_always_fails_is_in_trouble_without_a_backlog()
     {
-        var token = TestContext.Current.CancellationToken;
-        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, token);
-        await server.CreateTopicAsync("Failing", cancellationToken: token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        await server.CreateTopicAsync("Failing", cancellationToken: Ct);
         await using var consumer = await RocketMQConsumer.StartAsync(
             new() { NameServers = server.ConnectionString, Group = "failing", Subscriptions = ["Failing"] },
-            static (_, _) => throw new InvalidOperationException("no database"), cancellationToken: token);
-        await server.WaitForConsumersAsync("failing", cancellationToken: token);
+            static (_, _) => throw new InvalidOperationException("no database"), cancellationToken: Ct);
+        await server.WaitForConsumersAsync("failing", cancellationToken: Ct);
         await ToolRun.DoneAsync(server, "message", "send", "Failing", "x", "--count", "5");
-        await Eventually.TrueAsync("five failures", async () => (await server.Admin.Groups.GetProgressAsync("failing", "Failing", token))
+        await Eventually.TrueAsync("five failures", async () => (await server.Admin.Groups.GetProgressAsync("failing", "Failing", Ct))
             .Queues.Where(static one => one.Key.Topic == "Failing").Sum(static one => one.Value.ConsumerOffset) >= 5);
 
         var why = (await ToolRun.DoneAsync(server, "group", "why", "failing", "--watch", "5", "-o", "json")).Json;

@@ -8,8 +8,6 @@ namespace RocketAspire.Tool.Long.Tests;
 /// <summary>The tool starts the web console and takes it along when it ends.</summary>
 public sealed class WebConsoleTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Up_has_a_console()
     {

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -15,8 +14,6 @@ public sealed class AbsentMasterTests : IAsyncDisposable
     private readonly StubCluster _stubs = new();
     private readonly CollectedLogs _logs = new();
     private readonly HashSet<string?> _routed = [TopicNames.SelfTest, "Orders", "%RETRY%uncopied"];
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _stubs.DisposeAsync();
 

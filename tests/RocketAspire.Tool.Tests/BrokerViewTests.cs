@@ -1,6 +1,5 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -10,8 +9,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>What the matrix doesn't reach: name servers that are silent or disagree, and answers that hide a missing effect.</summary>
 public sealed class BrokerViewTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -66,8 +66,6 @@ public sealed class CatalogueTests
         "0003 export", "1113 diff FILE", "0003 apply FILE", "0003 ~apply FILE", "0003 diff FILE",
     ];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public void The_walk_has_each_operation()
     {

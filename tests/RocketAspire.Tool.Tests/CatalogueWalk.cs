@@ -20,8 +20,6 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
     /// <summary>The state after the last line, if that line has changed nothing.</summary>
     private string? _unchanged;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>What each line did that breaks a rule.</summary>
     public List<string> Problems { get; } = [];
 

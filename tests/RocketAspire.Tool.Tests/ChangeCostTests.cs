@@ -2,10 +2,8 @@ using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
@@ -13,8 +11,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>Changes of many topics, groups and dead letters need few requests.</summary>
 public sealed class ChangeCostTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Hundreds_of_topics_and_groups_are_applied_copied_closed_and_opened_in_lists()
     {

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests;
@@ -8,7 +8,7 @@ public sealed class ClusterTests(SharedCluster cluster)
     [Fact]
     public async Task Brokers_are_listed_and_their_settings_changed()
     {
-        await using var own = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        await using var own = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         var brokers = (await ToolRun.DoneAsync(own, "broker", "list", "-o", "json")).Json;
         Assert.Equal(["broker-a", "broker-b"], brokers.EnumerateArray().Select(static one => one.GetProperty("broker").GetString()));
         var effect = (await ToolRun.DoneAsync(own, "broker", "set", "broker-b", "fileReservedTime=48", "--dry-run", "-o", "json")).Json;
@@ -32,8 +32,8 @@ public sealed class ClusterTests(SharedCluster cluster)
     [Fact]
     public async Task A_broker_is_taken_out_of_the_routes_and_back_in()
     {
-        await using var own = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
-        await own.CreateTopicAsync("Written", cancellationToken: TestContext.Current.CancellationToken);
+        await using var own = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await own.CreateTopicAsync("Written", cancellationToken: Ct);
         await ToolRun.DoneAsync(own, "broker", "writable", "broker-a", "off");
         (await ToolRun.OfAsync(own, "message", "send", "Written", "x")).Failed(1, "no broker accepts messages");
         var doctor = await ToolRun.OfAsync(own, "doctor");
@@ -63,16 +63,16 @@ public sealed class ClusterTests(SharedCluster cluster)
     public async Task Accounts_work_with_both_access_controls(int version)
     {
         await using var secured = await RocketMQTestServer.StartAsync(
-            new() { AclVersion = version, Accounts = [new("parcel-service", "parcel-secret")] }, TestContext.Current.CancellationToken);
+            new() { AclVersion = version, Accounts = [new("parcel-service", "parcel-secret")] }, Ct);
         if (version == 2)
         {
             await secured.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super),
-                TestContext.Current.CancellationToken);
+                Ct);
         }
         else
         {
             await secured.Admin.Acl.CreateOrUpdateAccountAsync(
-                new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true }, TestContext.Current.CancellationToken);
+                new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true }, Ct);
         }
         string[] root = ["--access-key", "root-account", "--secret-key", "root-secret"];
         await ToolRun.DoneAsync(secured, ["account", "create", "shop-service", "--secret", "its-secret", .. root]);

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -8,8 +8,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>Each process that reaches a name server can register a broker, so a shell must not run a name from the cluster.</summary>
 public sealed class CompletionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("", "broker-a.1_%|华东")]
     [InlineData("--y", "")]

@@ -13,8 +13,6 @@ public sealed class ConcurrentResendTests
 {
     private const int Letters = 90;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Further_letters_leave_while_the_broker_has_not_answered_and_each_is_sent_once()
     {

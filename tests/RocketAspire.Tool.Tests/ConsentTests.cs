@@ -9,8 +9,6 @@ public sealed class ConsentTests : IAsyncLifetime
 {
     private RocketMQTestServer _server = null!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _server = await RocketMQTestServer.StartAsync(new(), Ct);

@@ -10,8 +10,6 @@ public abstract class ContextCase : IAsyncLifetime
 
     private protected RocketMQTestServer Server { get; set; } = null!;
 
-    private protected static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         Server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);

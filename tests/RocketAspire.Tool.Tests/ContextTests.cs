@@ -40,14 +40,14 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         await RunAsync("context", "add", "test", "-n", Server.ConnectionString);
         var path = _settings["contexts.json"];
         if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
-        await File.WriteAllTextAsync(path, "{", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(path, "{", Ct);
         (await RunAsync("topic", "list")).Failed(2, path);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("{}")]
-    [InlineData("""{"current":null,"contexts":null}""")]
+    [InlineData("""{"current":null}""")]
     [InlineData("""{"contexts":{"old":null}}""")]
     public async Task A_file_without_contexts_takes_the_first_one(string content)
     {
@@ -62,7 +62,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         var path = _settings["contexts.json"];
         var content = "{ \"contexts\": {\r\n// 生产\r\n\"live\": { \"nameServers\": \"127.0.0.1:1\", \"tsl\": true, } } }";
         File.WriteAllText(path, content, System.Text.Encoding.Unicode);
-        (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).Failed(2, "line 3: the key 'tsl' is unknown");
+        (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).Failed(2, "line 3: the key contexts.live.tsl is unknown");
         Assert.Equal(content, File.ReadAllText(path));
 
         File.WriteAllText(path, content.Replace("tsl", "tls", StringComparison.Ordinal), System.Text.Encoding.Unicode);

@@ -3,15 +3,15 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using NJsonSchema;
+using RocketAspire.Client;
 using RocketAspire.Hosting;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 using YamlDotNet.Serialization;
 
 namespace RocketAspire.Tool.Tests;
 
-public sealed class DeclarationTests : IDisposable
+public sealed class DeclarationTests : TemporaryFolderCase
 {
     private const string Whole = """
         version: 1
@@ -39,12 +39,6 @@ public sealed class DeclarationTests : IDisposable
             consume: false
 
         """;
-
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task An_applied_file_is_what_the_cluster_exports_and_fits_the_schema()
@@ -93,13 +87,13 @@ public sealed class DeclarationTests : IDisposable
         (await ToolRun.OfAsync(server, "apply", file)).Failed(1, reason);
         (await ToolRun.OfAsync("up", "--port-offset", "auto", "--behave-like", release, "--topics", file)).Failed(2, reason);
         var tag = release == "4.9" ? "4.9.8" : "5.3.3";
-        (await ToolRun.OfAsync("publish", "compose", "--image-tag", tag, "--topics", file, "--output-path", _folder["out"]))
+        (await ToolRun.OfAsync("publish", "compose", "--image-tag", tag, "--topics", file, "--output-path", Folder["out"]))
             .Failed(2, reason);
         var refused = await Assert.ThrowsAsync<RocketMQTestServerException>(() =>
             RocketMQTestServer.StartAsync(new() { BehaveLike = release, TopicsFile = file }, Ct));
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
 
-        var builder = DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", _folder["data"]]);
+        var builder = DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", Folder["data"]]);
         var cluster = builder.AddRocketMQ("rocketmq").BehaveLike(release).WithTopicsFile(file);
         await using var app = builder.Build();
         Assert.Contains(reason, Assert.Throws<ArgumentException>(() => cluster.GetTopic("Absent")).Message, StringComparison.Ordinal);
@@ -136,6 +130,9 @@ public sealed class DeclarationTests : IDisposable
     [InlineData("topics:\n  - name: a.b", ":2: topic 'a.b'")]
     [InlineData("topics:\n  - name: A\n\tqueues: 1", "indent with spaces")]
     [InlineData("topics:\n  - name: A\n    name: B", ":3: this is no YAML")]
+    [InlineData("groups:\n  - name: g\n    subscriptions:\n      - topic: A\n        tags: *\n", "write it in quotes: \"*\"")]
+    [InlineData("groups:\n  - name: g\n    ordered: maybe", ":3: ordered: 'maybe' is not allowed")]
+    [InlineData("version: 1\ntopics:\u00a0\n  - name: A", "line 2 has a non-breaking")]
     [InlineData("topics: A", ":1: topics: expected a list")]
     [InlineData("version: 2", ":1: version 2 is unknown")]
     [InlineData("groups:\n  - name: g\n    attributes: {odd: 1}", ":3: attributes: unsupported key: odd")]
@@ -216,7 +213,7 @@ public sealed class DeclarationTests : IDisposable
     [Fact]
     public async Task Up_the_test_server_and_an_AppHost_load_the_file()
     {
-        var file = _folder["saved.yml"];
+        var file = Folder["saved.yml"];
         await File.WriteAllTextAsync(file, Whole.ReplaceLineEndings("\r\n"), Encoding.Unicode, Ct);
         await using var up = await LocalUp.StartAsync("--port-offset", "auto", "--proxy", "false", "--topics", file);
         Assert.Equal(Whole, (await up.DoneAsync("export")).Output);
@@ -227,7 +224,7 @@ public sealed class DeclarationTests : IDisposable
         Assert.Contains("there is no file", missing.Message, StringComparison.Ordinal);
 
         var builder =
-            DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", _folder["data"], "--RocketMQ:Topics", file]);
+            DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", Folder["data"], "--RocketMQ:Topics", file]);
         var cluster = builder.AddRocketMQ("rocketmq").WithTopicsFile(Write("topics: [{name: Re_funds}, {name: re-funds}]"));
         await using var app = builder.Build();
         Assert.Equal(
@@ -242,7 +239,7 @@ public sealed class DeclarationTests : IDisposable
 
     private string Write(string text)
     {
-        var path = _folder[$"{Guid.NewGuid():N}.yml"];
+        var path = Folder[$"{Guid.NewGuid():N}.yml"];
         File.WriteAllText(path, text);
         return path;
     }

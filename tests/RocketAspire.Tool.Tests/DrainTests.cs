@@ -10,8 +10,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary><c>broker drain</c> ends with 0 only when no message would be lost with the group.</summary>
 public sealed class DrainTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_topic_and_a_group_that_only_the_drained_broker_has_are_refused_or_copied_with_their_first_offsets()
     {

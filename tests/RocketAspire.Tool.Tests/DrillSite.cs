@@ -1,7 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Drills;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
@@ -15,8 +15,6 @@ internal sealed class DrillSite(TemporaryFolder folder, InProcessCluster cluster
     public InProcessCluster Cluster => cluster;
 
     public RocketMQConnection Connection { get; } = new(LocalPlan.ClientOf(cluster));
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public static async Task<DrillSite> StartAsync(string topology, params BrokerSetting[] settings)
     {

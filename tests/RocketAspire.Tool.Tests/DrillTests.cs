@@ -9,8 +9,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary><c>rocketmq drill</c>.</summary>
 public sealed class DrillTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task On_DLedger_another_node_takes_over_and_nothing_is_lost()
     {

@@ -18,7 +18,7 @@ public sealed class EscapedBodyTests(SharedCluster cluster)
     [Fact]
     public async Task People_read_the_text_and_programs_get_the_exact_body()
     {
-        var (server, token) = (cluster.Server, TestContext.Current.CancellationToken);
+        var (server, token) = (cluster.Server, Ct);
         await server.CreateTopicAsync("Lamps", cancellationToken: token);
         var sent = await server.SendAsync(RocketMQMessage.Of("Lamps", new { Item = "台灯" }), token);
         await server.WaitForMessagesAsync("Lamps", 1, cancellationToken: token);

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 

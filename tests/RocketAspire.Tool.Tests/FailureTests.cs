@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -10,8 +11,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>What goes wrong between the tool and a cluster is one line.</summary>
 public sealed class FailureTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Nobody_listens() =>
         (await ToolRun.OfAsync("topic", "list", "-n", "127.0.0.1:1")).Failed(3, "127.0.0.1:1", "--name-servers", "rocketmq up");

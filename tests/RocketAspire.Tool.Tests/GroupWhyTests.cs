@@ -9,7 +9,7 @@ public sealed class GroupWhyTests(SharedCluster cluster)
     [Fact]
     public async Task A_group_is_not_idle_while_its_retries_or_a_broker_cannot_be_read()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         await ToolRun.DoneAsync(server, "topic", "create", "Quiet", "--queues", "1");
         await ToolRun.DoneAsync(server, "group", "create", "resting");
         await ToolRun.DoneAsync(server, "offset", "set", "resting", "Quiet", "--broker", "broker-a", "--queue", "0", "--offset", "0");
@@ -38,14 +38,13 @@ public sealed class GroupWhyTests(SharedCluster cluster)
     [InlineData(false, true, false)]
     public async Task A_client_that_ignores_the_declared_order_is_named_without_a_backlog(bool isDeclared, bool isOrderly, bool isNamed)
     {
-        var token = TestContext.Current.CancellationToken;
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: token);
-        await server.CreateTopicAsync("Orders", cancellationToken: token);
-        if (isDeclared) await server.CreateGroupAsync("parcels", isOrdered: true, cancellationToken: token);
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await server.CreateTopicAsync("Orders", cancellationToken: Ct);
+        if (isDeclared) await server.CreateGroupAsync("parcels", isOrdered: true, cancellationToken: Ct);
         await using var consumer = await RocketMQConsumer.StartAsync(
             new() { NameServers = server.ConnectionString, Group = "parcels", Subscriptions = ["Orders"], Orderly = isOrderly },
-            static (_, _) => new(ConsumeResult.Success), token);
-        await consumer.WaitUntilAssignedAsync(token);
+            static (_, _) => new(ConsumeResult.Success), Ct);
+        await consumer.WaitUntilAssignedAsync(Ct);
 
         var why = (await ToolRun.DoneAsync(server, "group", "why", "parcels", "-o", "json")).Json;
 
@@ -57,12 +56,11 @@ public sealed class GroupWhyTests(SharedCluster cluster)
     [Fact]
     public async Task An_offset_beyond_the_end_is_trouble_for_group_why_and_the_doctor()
     {
-        var token = TestContext.Current.CancellationToken;
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: token);
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await ToolRun.DoneAsync(server, "topic", "create", "Lost", "--queues", "1");
         await ToolRun.DoneAsync(server, "group", "create", "ahead");
         await ToolRun.DoneAsync(server, "message", "send", "Lost", "hello");
-        await server.Admin.Groups.SetOffsetAsync(server.Brokers[0].Address, "Lost", 0, "ahead", 30, token);
+        await server.Admin.Groups.SetOffsetAsync(server.Brokers[0].Address, "Lost", 0, "ahead", 30, Ct);
 
         var why = (await ToolRun.DoneAsync(server, "group", "why", "ahead", "-o", "json")).Json;
         var doctor = await ToolRun.OfAsync(server, "doctor");
@@ -71,7 +69,7 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         Assert.EndsWith("skips new messages: Lost broker-a:0", why.GetProperty("message").GetString(), StringComparison.Ordinal);
         Assert.Equal(1, doctor.ExitCode);
         Assert.Contains("(ahead in Lost) beyond", doctor.Output, StringComparison.Ordinal);
-        await server.Admin.Groups.SetOffsetAsync(server.Brokers[0].Address, "Lost", 0, "ahead", 1, token);
+        await server.Admin.Groups.SetOffsetAsync(server.Brokers[0].Address, "Lost", 0, "ahead", 1, Ct);
         Assert.DoesNotContain("beyond", (await ToolRun.OfAsync(server, "doctor")).Output, StringComparison.Ordinal);
     }
 

@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>Brokers that behave like RocketMQ 5.5 get no Lite topic that they wouldn't deliver.</summary>
-public sealed class LiteTopicTests : IDisposable
+public sealed class LiteTopicTests : TemporaryFolderCase
 {
     internal const string Declarations = """
         topics:
@@ -18,12 +18,6 @@ public sealed class LiteTopicTests : IDisposable
             attributes:
               lite.bind.topic: Chats
         """;
-
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("enableLmq", true)]
@@ -72,7 +66,7 @@ public sealed class LiteTopicTests : IDisposable
 
     private async Task<string> FileAsync()
     {
-        await File.WriteAllTextAsync(_folder["topics.yml"], Declarations, Ct);
-        return _folder["topics.yml"];
+        await File.WriteAllTextAsync(Folder["topics.yml"], Declarations, Ct);
+        return Folder["topics.yml"];
     }
 }

@@ -8,7 +8,7 @@ namespace RocketAspire.Tool.Tests;
 internal sealed class LocalUp : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop =
-        CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        CancellationTokenSource.CreateLinkedTokenSource(Ct);
     private readonly LineWatch _output = new();
     private readonly Task<ToolRun> _run;
 

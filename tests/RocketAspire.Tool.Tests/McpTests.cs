@@ -11,8 +11,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary><c>rocketmq mcp</c>, used by the official client.</summary>
 public sealed class McpTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => cluster.Server;
 
     [Fact]

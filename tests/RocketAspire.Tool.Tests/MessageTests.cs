@@ -9,8 +9,6 @@ namespace RocketAspire.Tool.Tests;
 
 public sealed class MessageTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => cluster.Server;
 
     [Fact]

@@ -2,8 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.Tool.Moving;
 
@@ -11,8 +9,6 @@ namespace RocketAspire.Tool.Tests;
 
 public sealed class MoveTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => cluster.Server;
 
     [Theory]

@@ -6,8 +6,6 @@ namespace RocketAspire.Tool.Tests;
 
 public sealed class OffsetTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => cluster.Server;
 
     [Fact]

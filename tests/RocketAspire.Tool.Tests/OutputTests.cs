@@ -12,7 +12,7 @@ public sealed class OutputTests(SharedCluster cluster)
     [Fact]
     public async Task A_pipe_gets_one_row_for_each_message_without_colours()
     {
-        await Server.CreateTopicAsync("Wide", cancellationToken: TestContext.Current.CancellationToken);
+        await Server.CreateTopicAsync("Wide", cancellationToken: Ct);
         await ToolRun.DoneAsync(Server, "message", "send", "Wide", LongBody + "\u001b[31m");
         var lines = (await ToolRun.DoneAsync(Server, "message", "find", "Wide")).Output.TrimEnd().Split('\n');
         Assert.Equal(2, lines.Length);
@@ -78,7 +78,7 @@ public sealed class OutputTests(SharedCluster cluster)
     [InlineData("rocketmq publish k", "kubernetes")]
     public async Task Shells_complete_commands_and_names_of_the_cluster(string line, string expected)
     {
-        await Server.CreateTopicAsync("Completed", cancellationToken: TestContext.Current.CancellationToken);
+        await Server.CreateTopicAsync("Completed", cancellationToken: Ct);
         Assert.Equal(expected, (await ToolRun.DoneAsync(Server, $"[suggest:{line.Length}]", line)).Output.Trim());
     }
 

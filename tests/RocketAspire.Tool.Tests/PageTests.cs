@@ -8,7 +8,7 @@ public sealed partial class PageTests
 {
     private static readonly string Docs = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", "..", "docs"));
 
-    // The commands that MQAdminStartup of RocketMQ 5.5.0 registers, in its order.
+    // The commands that MQAdminStartup of RocketMQ 5.5.0 registers.
     private static readonly string[] OfMqadmin = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "mqadmin-5.5.txt"));
 
     [Theory]
@@ -17,7 +17,7 @@ public sealed partial class PageTests
     public void Each_command_of_mqadmin_has_one_of_ours_or_a_reason(string page, string none)
     {
         var rows = Rows(page).Where(row => OfMqadmin.Contains(row.Name)).ToList();
-        Assert.Equal(OfMqadmin, rows.Select(static row => row.Name));
+        Assert.Equal(OfMqadmin.Order(), rows.Select(static row => row.Name).Order());
         foreach (var (name, text) in rows)
         {
             if (text.StartsWith(none, StringComparison.Ordinal)) continue;
@@ -44,10 +44,12 @@ public sealed partial class PageTests
     private static IEnumerable<string[]> Ours() => OperationCatalogue.All.Select(static one => new[] { one.Noun, one.Verb });
 
     private static IEnumerable<(string Name, string Text)> Rows(string page) =>
-        File.ReadLines(Path.Combine(Docs, page)).Select(static line => Row().Match(line)).Where(static match => match.Success)
-            .Select(static match => (match.Groups[1].Value, match.Groups[2].Value));
+        from line in File.ReadLines(Path.Combine(Docs, page))
+        let row = Row().Match(line)
+        from name in row.Groups[1].Captures
+        select (name.Value, row.Groups[2].Value);
 
-    [GeneratedRegex(@"^\| `([\w-]+)` \| (.+) \|$")]
+    [GeneratedRegex(@"^\| (?:`([\w-]+)`(?:, |、)?)+ \| (.+) \|$")]
     private static partial Regex Row();
 
     [GeneratedRegex("`([^`]+)`")]

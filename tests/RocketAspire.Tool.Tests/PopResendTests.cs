@@ -7,8 +7,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>A group that pops gets its dead letters from the broker, some time after the request.</summary>
 public sealed class PopResendTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 2)]

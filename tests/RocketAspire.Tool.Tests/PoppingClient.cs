@@ -7,8 +7,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>The requests that a proxy sends for a consumer of gRPC.</summary>
 internal sealed class PoppingClient(RocketMQConnection connection, string broker, string topic, string group)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public Task JoinAsync() => AskAsync(RequestCode.HeartBeat, null, System.Text.Encoding.UTF8.GetBytes($$"""
         {"clientID":"popper@1","producerDataSet":[],"consumerDataSet":[{"groupName":"{{group}}","consumeType":"CONSUME_PASSIVELY",
         "messageModel":"CLUSTERING","consumeFromWhere":"CONSUME_FROM_LAST_OFFSET","unitMode":false,"subscriptionDataSet":[

@@ -7,8 +7,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary><c>apply</c>, <c>diff</c> and <c>doctor</c> on a cluster that was published.</summary>
 public sealed class PublishedFolderTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("secrets.env")]
     [InlineData(".env")]

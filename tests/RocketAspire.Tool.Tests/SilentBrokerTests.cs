@@ -10,8 +10,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>A request without an answer makes only its own figures unknown.</summary>
 public sealed class SilentBrokerTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(ApacheStub.V4_7_0)]
     [InlineData(ApacheStub.V4_9_7)]

@@ -9,14 +9,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
 
-public sealed class TlsTests : IDisposable
+public sealed class TlsTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_certificate_needs_a_trusted_root_unless_the_check_is_skipped()
     {
@@ -38,7 +32,7 @@ public sealed class TlsTests : IDisposable
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         var certificate = WriteCertificate();
-        var identity = new TlsIdentity(certificate, _folder["other.key"], null, Authenticate: false, null);
+        var identity = new TlsIdentity(certificate, Folder["other.key"], null, Authenticate: false, null);
         var tls = new TlsSettings { Mode = TlsMode.Enforcing, TestMode = false, Server = identity };
         await using var node = await EmbeddedNameServer.StartAsync(
             new() { Listen = [new(IPAddress.Loopback, 0)], Tls = tls }, NullLoggerFactory.Instance, TimeProvider.System, Ct);
@@ -57,7 +51,7 @@ public sealed class TlsTests : IDisposable
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         await using var server = await RocketMQTestServer.StartAsync(new() { UseTls = true }, Ct);
         File.WriteAllText(
-            _folder["contexts.json"], $$"""{ "contexts": { "old": { "nameServers": "{{server.ConnectionString}}", "tls": true } } }""");
+            Folder["contexts.json"], $$"""{ "contexts": { "old": { "nameServers": "{{server.ConnectionString}}", "tls": true } } }""");
         await RunAsync("context", "add", "any", "-n", server.ConnectionString, "--trust-any");
 
         (await RunAsync("topic", "list", "-c", "old")).Failed(3, "no trusted root");
@@ -70,8 +64,8 @@ public sealed class TlsTests : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "a record has the paths of Linux");
         await using var server = await RocketMQTestServer.StartAsync(new() { UseTls = true }, Ct);
-        await ToolRun.DoneAsync(server, "adopt", "--output-path", _folder["out"], "--trust-any");
-        var ofFolder = Path.Combine(Directory.CreateDirectory(_folder["out/127.0.0.1/tls"]).FullName, "server.cert.pem");
+        await ToolRun.DoneAsync(server, "adopt", "--output-path", Folder["out"], "--trust-any");
+        var ofFolder = Path.Combine(Directory.CreateDirectory(Folder["out/127.0.0.1/tls"]).FullName, "server.cert.pem");
         Assert.Contains("no trusted root", (await VerifyAsync()).Output, StringComparison.Ordinal);
 
         File.Copy(server.CertificatePath!, ofFolder);
@@ -84,7 +78,7 @@ public sealed class TlsTests : IDisposable
         Assert.Equal(0, (await VerifyAsync("--trust", server.CertificatePath!)).ExitCode);
         Assert.Equal(0, (await VerifyAsync("--trust-any")).ExitCode);
 
-        Task<ToolRun> VerifyAsync(params string[] trust) => ToolRun.OfAsync(["verify", _folder["out"], "--tls", .. trust]);
+        Task<ToolRun> VerifyAsync(params string[] trust) => ToolRun.OfAsync(["verify", Folder["out"], "--tls", .. trust]);
     }
 
     [Fact]
@@ -96,25 +90,25 @@ public sealed class TlsTests : IDisposable
             new() { Listen = [new(IPAddress.Loopback, port)], Tls = new() { Mode = TlsMode.Enforcing } },
             NullLoggerFactory.Instance, TimeProvider.System, Ct);
         await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1", "--topology", "single", "--proxy", "false",
-            "--port-offset", $"{port - 9876}", "--output-path", _folder["out"]);
-        Directory.CreateDirectory(_folder["out/127.0.0.1/tls"]);
-        File.Copy(WriteCertificate(), _folder["out/127.0.0.1/tls/server.cert.pem"]);
+            "--port-offset", $"{port - 9876}", "--output-path", Folder["out"]);
+        Directory.CreateDirectory(Folder["out/127.0.0.1/tls"]);
+        File.Copy(WriteCertificate(), Folder["out/127.0.0.1/tls/server.cert.pem"]);
 
-        var run = await ToolRun.OfAsync("restart", _folder["out"], "--tls", "--with", "true");
+        var run = await ToolRun.OfAsync("restart", Folder["out"], "--tls", "--with", "true");
 
         run.Failed(3, "namesrv-1", "is not the one in", "--trust FILE");
         Assert.Equal("", run.Output);
     }
 
-    private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = _folder.Path }, args);
+    private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = Folder.Path }, args);
 
     private string WriteCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = new CertificateRequest("CN=other.example", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        File.WriteAllText(_folder["other.key"], key.ExportPkcs8PrivateKeyPem());
-        File.WriteAllText(_folder["other.crt"], certificate.ExportCertificatePem());
-        return _folder["other.crt"];
+        File.WriteAllText(Folder["other.key"], key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText(Folder["other.crt"], certificate.ExportCertificatePem());
+        return Folder["other.crt"];
     }
 }

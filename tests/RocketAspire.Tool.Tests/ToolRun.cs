@@ -45,7 +45,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
             Errors = TextWriter.Synchronized(errors),
             SettingsFolder = settings.Path,
             RequestTimeout = Eventually.Limit,
-            Stop = TestContext.Current.CancellationToken,
+            Stop = Ct,
         };
         var code = await ToolCommand.RunAsync(args, change(host));
         // A command that takes over two seconds also reports its progress.

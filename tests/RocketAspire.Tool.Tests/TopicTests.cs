@@ -71,7 +71,7 @@ public sealed class TopicTests(SharedCluster cluster)
         effect = (await ToolRun.DoneAsync(Server, "topic", "update", "Kept", "--queues", "1", "--force", "--dry-run", "-o", "json")).Json;
         Assert.Equal([1, 1], effect.GetProperty("lostQueues").EnumerateArray()
             .Select(static queue => queue.GetProperty("unreadableMessages").GetInt32()));
-        Assert.Equal(4, (await Server.GetMessagesAsync("Kept", TestContext.Current.CancellationToken)).Count);
+        Assert.Equal(4, (await Server.GetMessagesAsync("Kept", Ct)).Count);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class TopicTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "topic", "create", "Spread-" + verb, "--queues", "3", "--kind", "delay", "--broker", "broker-a");
         await ToolRun.DoneAsync(Server, "topic", verb, "Spread-" + verb, "--broker", "broker-b");
         Assert.Equal(["3 3", "3 3"], await QueuesAsync("Spread-" + verb));
-        var topic = (await Server.Admin.Topics.ListAsync(TestContext.Current.CancellationToken))
+        var topic = (await Server.Admin.Topics.ListAsync(Ct))
             .Single(one => one.Name == "Spread-" + verb);
         Assert.Equal("DELAY", topic.Configs["broker-b"].Attributes!["message.type"]);
     }
@@ -131,7 +131,7 @@ public sealed class TopicTests(SharedCluster cluster)
     {
         await ToolRun.DoneAsync(Server, "topic", "create", "Spaced", "--namespace", "north");
         await ToolRun.DoneAsync(Server, "message", "send", "Spaced", "x", "--namespace", "north");
-        Assert.Single(await Server.GetMessagesAsync("north%Spaced", TestContext.Current.CancellationToken));
+        Assert.Single(await Server.GetMessagesAsync("north%Spaced", Ct));
         var listed = (await ToolRun.DoneAsync(Server, "topic", "list", "--namespace", "north", "-o", "json")).Json;
         Assert.Equal("north%Spaced", Assert.Single(listed.EnumerateArray()).GetProperty("topic").GetString());
     }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -10,8 +11,6 @@ namespace RocketAspire.Tool.Tests;
 /// <summary>What the tool stores and shows is what the user and the cluster have.</summary>
 public sealed class TrueAnswerTests(SharedCluster cluster)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => cluster.Server;
 
     [Theory]
@@ -31,6 +30,18 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
             : ToolRun.PipedAsync(Server, Convert.FromHexString(input), "message", "send", topic));
         Assert.Equal(stored, Convert.ToHexStringLower(Assert.Single(await Server.GetMessagesAsync(topic, Ct)).Body.Span));
     }
+
+    [Theory]
+    [InlineData("200ms", 200)]
+    [InlineData("1.1 s", 1100)]
+    [InlineData("1.5h", 5_400_000)]
+    [InlineData("1,5h", null)]
+    [InlineData("-1s", null)]
+    [InlineData("NaNs", null)]
+    [InlineData("5", null)]
+    [InlineData("100001d", null)]
+    public void A_duration_is_a_number_with_a_unit(string text, int? milliseconds) =>
+        Assert.Equal(milliseconds, Durations.TryParse(text)?.TotalMilliseconds);
 
     [Theory]
     [InlineData("1.5", null)]

@@ -12,8 +12,6 @@ public sealed class UnacknowledgedSendTests : IAsyncLifetime
 
     private RocketMQTestServer _server = null!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);

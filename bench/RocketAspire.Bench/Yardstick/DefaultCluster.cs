@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 

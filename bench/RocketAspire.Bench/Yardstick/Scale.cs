@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Bench.Yardstick;
 

@@ -2,7 +2,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.OutboxBench.Services;
 

@@ -14,29 +14,23 @@ namespace RocketAspire.Broker.Acknowledging;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/broker/src/main/java/org/apache/rocketmq/broker/processor/AckMessageProcessor.java
 /// </remarks>
-internal sealed class AckMessageProcessor(PopCheck check, PopAcks acks, PopCommit commit, LiteService lite) : IRequestProcessor
+internal sealed class AckMessageProcessor(PopCheck check, PopAcks acks, PopCommit commit, LiteService lite)
+    : HeaderProcessor<AckMessageRequestHeader>(RequestCode.AckMessage)
 {
-    public int Code => RequestCode.AckMessage;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, AckMessageRequestHeader header, CancellationToken cancellationToken)
     {
         AppendResult? written = null;
         var refusal =
-            Acknowledge(connection, request, ref written) ?? await commit.WaitAsync(written, cancellationToken).ConfigureAwait(false);
+            Acknowledge(connection, header, ref written) ?? await commit.WaitAsync(written, cancellationToken).ConfigureAwait(false);
         return refusal is { } why ? request.CreateResponse(why.Code, why.Remark) : request.CreateResponse(ResponseCode.Success);
     }
 
     public static Refusal NoMessage(string topic, int queueId, long offset) =>
         new(ResponseCode.NoMessage, $"offset is illegal, key:{topic}@{queueId}, commit:{offset}");
 
-    private Refusal? Acknowledge(RemotingConnection connection, RemotingCommand request, ref AppendResult? written)
+    private Refusal? Acknowledge(RemotingConnection connection, AckMessageRequestHeader header, ref AppendResult? written)
     {
-        if (!RequestHeader.TryRead<AckMessageRequestHeader>(request.ExtFields, out var header, out var problem))
-            return new(ResponseCode.SystemError, problem);
         if (header.Topic.Length > PopTopics.MaxRetryLength)
             header = header with { Topic = PopTopics.Stored(header.Topic, header.ConsumerGroup) };
         if (check.CheckReturn(connection, header.Topic, header.QueueId) is { } refusal) return refusal;

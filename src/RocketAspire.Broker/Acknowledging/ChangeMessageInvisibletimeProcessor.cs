@@ -20,18 +20,14 @@ namespace RocketAspire.Broker.Acknowledging;
 /// </remarks>
 internal sealed class ChangeMessageInvisibletimeProcessor(
     PopCheck check, PopAcks acks, PopCommit commit, LiteService lite, ReleaseRules rules)
-    : IRequestProcessor
+    : HeaderProcessor<ChangeInvisibleTimeRequestHeader>(RequestCode.ChangeMessageInvisibletime)
 {
-    public int Code => RequestCode.ChangeMessageInvisibletime;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, ChangeInvisibleTimeRequestHeader header,
+        CancellationToken cancellationToken)
     {
         var refusal =
-            Change(connection, request, out var changed, out var written)
+            Change(connection, header, out var changed, out var written)
             ?? await commit.WaitAsync(written, cancellationToken).ConfigureAwait(false);
         if (refusal is { } why) return request.CreateResponse(why.Code, why.Remark);
         var response = request.CreateResponse(ResponseCode.Success);
@@ -41,14 +37,12 @@ internal sealed class ChangeMessageInvisibletimeProcessor(
 
     private Refusal? Change(
         RemotingConnection connection,
-        RemotingCommand request,
+        ChangeInvisibleTimeRequestHeader header,
         out ChangeInvisibleTimeResponseHeader changed,
         out AppendResult? written
     )
     {
         (changed, written) = (null!, null);
-        if (!RequestHeader.TryRead<ChangeInvisibleTimeRequestHeader>(request.ExtFields, out var header, out var problem))
-            return new(ResponseCode.SystemError, problem);
         if (header.Topic.Length > PopTopics.MaxRetryLength)
             header = header with { Topic = PopTopics.Stored(header.Topic, header.ConsumerGroup) };
         if (check.CheckReturn(connection, header.Topic, header.QueueId) is { } refusal) return refusal;

@@ -7,7 +7,7 @@ using RocketAspire.Broker.Settings;
 namespace RocketAspire.Broker.AclV1;
 
 /// <summary>The accounts of <c>plain_acl.yml</c> for a node that isn't a broker: a proxy. Changed files count as at a broker.</summary>
-public sealed class AclV1Accounts : IAsyncDisposable
+internal sealed class AclV1Accounts : IAsyncDisposable
 {
     private readonly AclV1Store _store;
 

@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.AclV1;
 
-/// <summary>What the admin calls of ACL have in common.</summary>
 internal static class AclV1Answers
 {
     public const string NotEnabled = "aclEnable is false at this broker";

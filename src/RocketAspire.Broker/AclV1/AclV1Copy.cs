@@ -1,4 +1,5 @@
 using RocketAspire.Platform;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Broker.AclV1;
 
@@ -67,8 +68,6 @@ internal static class AclV1Copy
         if (new FileInfo(path).Length > AclV1File.MaxBytes) return false;
         // On Windows, this read fails while an editor writes the file, which would look damaged.
         var content = File.ReadAllBytes(path);
-        // UTF-16 has zero bytes too, and a mark in front.
-        var isUtf16 = content is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
-        return content.Length == 0 || (!isUtf16 && content.Contains((byte)0));
+        return content.Length == 0 || WrittenText.Decode(content).Text.Contains('\0', StringComparison.Ordinal);
     }
 }

@@ -4,7 +4,6 @@ using YamlDotNet.RepresentationModel;
 
 namespace RocketAspire.Broker.AclV1;
 
-/// <summary>One file of rules.</summary>
 /// <remarks>Source of the form: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/distribution/conf/plain_acl.yml</remarks>
 internal sealed record AclV1File(string Path, IReadOnlyList<AddressRule> White, IReadOnlyList<AclV1Account> Accounts, DataVersion Version)
 {
@@ -17,12 +16,13 @@ internal sealed record AclV1File(string Path, IReadOnlyList<AddressRule> White, 
     /// <summary>Null when the file is empty.</summary>
     /// <exception cref="AclV1Exception">It can't be read, isn't YAML, or a rule is wrong.</exception>
     public static AclV1File? Read(string path) =>
-        ReadTree(path, EditedFile.ReadBytes, out var changed) is { } root ? From(path, root) with { ChangedLine = changed } : null;
+        ReadTree(path, static file => EditedFile.ReadBytes(file), out var changed) is { } root
+            ? From(path, root) with { ChangedLine = changed }
+            : null;
 
     public static AclV1File Empty(string path) => new(path, [], [], DataVersion.Zero);
 
     /// <summary>The file's top mapping; null when there is none.</summary>
-    /// <param name="changedLine">See <see cref="ChangedLine"/>.</param>
     /// <exception cref="AclV1Exception">It can't be read or isn't YAML.</exception>
     public static YamlMappingNode? ReadTree(string path, Func<string, byte[]> readBytes, out int changedLine)
     {

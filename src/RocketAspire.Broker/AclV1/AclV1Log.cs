@@ -4,11 +4,7 @@ namespace RocketAspire.Broker.AclV1;
 
 internal static partial class AclV1Log
 {
-    [LoggerMessage(
-        80,
-        LogLevel.Warning,
-        "aclEnable is true and there is no file of rules: the broker refuses all clients until {Path} exists"
-    )]
+    [LoggerMessage(80, LogLevel.Warning, "There is no file of access rules: all clients are refused until {Path} exists")]
     public static partial void NoFile(ILogger logger, string path);
 
     [LoggerMessage(81, LogLevel.Information, "Access rules of {Path} are in force ({Accounts} accounts)")]

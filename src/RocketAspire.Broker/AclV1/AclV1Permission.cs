@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.AclV1;
 
-/// <summary>What an account may do with a topic or a group.</summary>
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/acl/src/main/java/org/apache/rocketmq/acl/common/Permission.java
 /// </remarks>
@@ -12,7 +11,6 @@ internal enum AclV1Permission : byte
     Sub = 8,
 }
 
-/// <summary>Permissions as rules write them.</summary>
 internal static class AclV1Permissions
 {
     /// <summary>A missing or unknown permission means DENY.</summary>
@@ -24,7 +22,6 @@ internal static class AclV1Permissions
         _ => AclV1Permission.Deny,
     };
 
-    /// <summary>As rules write it.</summary>
     public static string Text(this AclV1Permission permission) => permission switch
     {
         AclV1Permission.Pub => "PUB",

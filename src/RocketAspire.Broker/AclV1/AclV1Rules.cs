@@ -39,7 +39,6 @@ internal sealed class AclV1Rules
     /// <summary>Accounts that are defined more than once.</summary>
     public List<string> Repeated { get; } = [];
 
-    /// <summary>The file of an account, or null.</summary>
     public string? PathOf(string accessKey) => _accounts.TryGetValue(accessKey, out var found) ? found.Path : null;
 
     /// <summary>Why the request is refused, or null.</summary>
@@ -51,7 +50,6 @@ internal sealed class AclV1Rules
     /// <summary>Why a request that doesn't come by remoting is refused, or null.</summary>
     /// <param name="accessKey">Null: it names no account.</param>
     /// <param name="remote">The client's address; an IPv4 address is not mapped to IPv6.</param>
-    /// <param name="isSigned">Whether it is signed with that secret.</param>
     /// <param name="needs">What it touches: each takes one of its permissions.</param>
     public string? Refuse(string? accessKey, IPAddress remote, Func<string, bool> isSigned, IReadOnlyList<AclV1Requirement> needs) =>
         Identify(accessKey, remote, isSigned, out var account) ?? (account is null ? null : CheckRequirements(account, needs));
@@ -110,7 +108,6 @@ internal sealed class AclV1Rules
         return account.Topics.TryGetValue(TopicNames.Retry(need.Name), out var retry) ? retry : account.DefaultGroup;
     }
 
-    /// <summary>Whether that secret made the request's signature.</summary>
     public static bool IsSigned(RemotingCommand request, string secretKey)
     {
         if (request.ExtFields[AclCredentials.SignatureField] is not { } signature) return false;

@@ -37,7 +37,7 @@ internal sealed class AclV1Store : IAsyncDisposable
     public string DefaultFile => _options.DefaultFile;
 
     /// <exception cref="InvalidDataException">A file can't be read; one line that names it.</exception>
-    public static AclV1Store Open(AclOptions options, TimeProvider time, ILogger logger)
+    public static AclV1Store Open(AclOptions options, TimeProvider time, ILogger logger, bool guardsClients = true)
     {
         var store = new AclV1Store(options, time, logger);
         var files = new List<AclV1File>();
@@ -62,7 +62,7 @@ internal sealed class AclV1Store : IAsyncDisposable
         }
 
         store.Use(files);
-        if (files.Count == 0) AclV1Log.NoFile(logger, options.DefaultFile);
+        if (files.Count == 0 && guardsClients) AclV1Log.NoFile(logger, options.DefaultFile);
         store._watch.Change(options.WatchInterval, options.WatchInterval);
         return store;
     }
@@ -86,7 +86,6 @@ internal sealed class AclV1Store : IAsyncDisposable
         lock (_gate) Change(_rules.PathOf(account.AccessKey!) ?? _options.DefaultFile, root => AclV1Yaml.PutAccount(root, account));
     }
 
-    /// <summary>False when there is no such account.</summary>
     /// <exception cref="AclV1Exception">The file can't be changed.</exception>
     public bool Delete(string accessKey)
     {

@@ -13,20 +13,19 @@ internal static class AclV1Text
         "topicPerms", "groupPerms", "dataVersion", "counter", "timestamp",
     ];
 
-    /// <param name="content">The file, in any encoding that its bytes tell.</param>
     /// <param name="changed">The first line that Apache's broker can't read as it is written; 0 when there is none.</param>
-    /// <exception cref="AclV1Exception">An account is in an encoding that can't be told.</exception>
+    /// <exception cref="AclV1Exception">A name or secret isn't UTF-8.</exception>
     public static string Read(ReadOnlySpan<byte> content, out int changed)
     {
         var written = WrittenText.Decode(content);
-        changed = written.EncodingName is "UTF-16" or "UTF-32" or "GBK" ? 1 : 0;
+        if (written.DoubtfulLine() is { } doubtful) throw new AclV1Exception($"line {doubtful}: {WrittenText.NotUtf8}");
+        var isUtf8 = written.Encoding is UTF8Encoding && !written.HasInvalidBytes;
+        changed = isUtf8 ? 0 : 1;
         var text = new StringBuilder(written.Text.Length);
         var number = 0;
         foreach (var line in written.Text.AsSpan().EnumerateLines())
         {
             number++;
-            if (!written.IsCertain && Code(line).ContainsAnyExceptInRange('\0', '\x7f'))
-                throw new AclV1Exception($"line {number}: has characters in an encoding that can't be told; save the file as UTF-8");
             var clean = Clean(line.ToString());
             if (changed == 0 && !Code(line).IsEmpty && Plain(line) != Plain(clean)) changed = number;
             text.Append(clean).Append('\n');

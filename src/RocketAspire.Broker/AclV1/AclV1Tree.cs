@@ -14,7 +14,6 @@ internal static class AclV1Tree
     private const int MaxGrowth = 200;
 
     /// <summary>The top mapping; null when there is none.</summary>
-    /// <param name="changedLine">See <see cref="AclV1File.ChangedLine"/>.</param>
     /// <exception cref="AclV1Exception">It isn't YAML of such a file.</exception>
     public static YamlMappingNode? Parse(ReadOnlySpan<byte> content, out int changedLine)
     {

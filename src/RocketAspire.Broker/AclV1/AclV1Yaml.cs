@@ -54,7 +54,6 @@ internal static class AclV1Yaml
         if (account.GroupPerms is { } groups) Put(node, "groupPerms", new YamlSequenceNode(groups.Select(Scalar)));
     }
 
-    /// <summary>False when there is no such account.</summary>
     public static bool RemoveAccount(YamlMappingNode root, string accessKey) =>
         Sequence(root, Accounts) is { } accounts && Find(accounts, accessKey) is { } node && accounts.Children.Remove(node);
 
@@ -72,7 +71,6 @@ internal static class AclV1Yaml
             "counter", version.Counter.ToString(CultureInfo.InvariantCulture),
             "timestamp", version.Timestamp.ToString(CultureInfo.InvariantCulture))));
 
-    /// <summary>Null when absent or empty.</summary>
     /// <exception cref="AclV1Exception">It is no list.</exception>
     public static YamlSequenceNode? Sequence(YamlMappingNode node, string key) => Get(node, key) switch
     {

@@ -35,7 +35,6 @@ internal sealed class AddressRule
         (_from, _to) = range;
     }
 
-    /// <summary>As it was written.</summary>
     public string Text { get; private set; } = "";
 
     /// <exception cref="AclV1Exception">It is none of the forms.</exception>

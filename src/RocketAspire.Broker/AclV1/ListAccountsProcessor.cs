@@ -1,5 +1,3 @@
-using RocketAspire.Broker.Requests;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

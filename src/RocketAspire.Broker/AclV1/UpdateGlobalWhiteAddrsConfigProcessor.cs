@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.AclV2;
 
@@ -12,7 +11,6 @@ internal static class AclV2Decision
 {
     public const string WrongSignature = "check signature failed.";
 
-    /// <param name="name">The user name in the request.</param>
     /// <param name="user">The user; null when there is none of that name.</param>
     public static string? Unknown(string? name, AclV2User? user)
     {
@@ -21,7 +19,6 @@ internal static class AclV2Decision
         return user.IsDisabled ? $"User:{name} is disabled." : null;
     }
 
-    /// <param name="name">The user name in the request.</param>
     /// <param name="user">The user; null when there is none of that name.</param>
     /// <param name="needs">What the request touches: all has to be allowed.</param>
     /// <param name="remote">The client's address; an IPv4 address is not mapped to IPv6.</param>

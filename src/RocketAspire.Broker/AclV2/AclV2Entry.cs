@@ -1,10 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.AclV2;
 
-/// <summary>What is done with a resource.</summary>
 [Flags]
 internal enum AclV2Actions : byte
 {
@@ -19,7 +17,6 @@ internal enum AclV2Actions : byte
     All = Pub | Sub | Create | Update | Delete | Get | List,
 }
 
-/// <summary>A parsed policy for one resource.</summary>
 internal sealed class AclV2Entry
 {
     private readonly AclV2Actions _actions;

@@ -1,4 +1,4 @@
 namespace RocketAspire.Broker.AclV2;
 
 /// <summary>A change of users or policies that isn't taken, in Apache's words: the remark of the NO_PERMISSION that answers it.</summary>
-public sealed class AclV2Exception(string message) : Exception(message);
+internal sealed class AclV2Exception(string message) : Exception(message);

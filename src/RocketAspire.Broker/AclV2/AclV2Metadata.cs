@@ -8,7 +8,6 @@ namespace RocketAspire.Broker.AclV2;
 /// Sources, with their words: AuthenticationMetadataManagerImpl and AuthorizationMetadataManagerImpl of
 /// https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3/auth
 /// </remarks>
-/// <param name="Users">By name.</param>
 /// <param name="Policies">By the user's name; users without any aren't in it.</param>
 internal sealed record AclV2Metadata(
     ImmutableSortedDictionary<string, AclV2User> Users,
@@ -56,17 +55,14 @@ internal sealed record AclV2Metadata(
         return this with { Policies = after.IsEmpty ? Policies.Remove(user) : Policies.SetItem(user, after) };
     }
 
-    /// <summary>As its file holds it.</summary>
     public byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("acls");
-        json.StartArray();
+        json.StartArray("acls");
         foreach (var (user, policies) in Policies) policies.Info(user).Write(json);
         json.EndArray();
-        json.Key("users");
-        json.StartArray();
+        json.StartArray("users");
         foreach (var user in Users.Values) user.Info.Write(json);
         json.EndArray();
         json.EndObject();

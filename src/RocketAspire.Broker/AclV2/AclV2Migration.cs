@@ -1,5 +1,4 @@
 using RocketAspire.Broker.AclV1;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.AclV2;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.AclV2;
 

@@ -3,7 +3,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.AclV2;
 
-/// <summary>What the requests of ACL 2.0 (3001 to 3010) have in common.</summary>
 /// <remarks>
 /// Source, with its words:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/broker/src/main/java/org/apache/rocketmq/broker/processor/AdminBrokerProcessor.java

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using RocketAspire.Broker.AclV1;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.AclV2;
 
@@ -13,9 +12,7 @@ namespace RocketAspire.Broker.AclV2;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/service/metadata/ClusterMetadataService.java
 /// </remarks>
 /// <param name="ask">Asks a broker for a user and its policies; null: there is none of that name.</param>
-/// <param name="authentication">Whether calls have to be signed.</param>
-/// <param name="authorization">Whether policies have to allow them.</param>
-public sealed class AclV2RemoteUsers(
+internal sealed class AclV2RemoteUsers(
     Func<string, Task<(UserInfo User, AclInfo? Policies)?>> ask,
     bool authentication,
     bool authorization,

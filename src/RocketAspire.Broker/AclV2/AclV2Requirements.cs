@@ -211,7 +211,7 @@ internal static class AclV2Requirements
                     TopicAndGroup(needs, change.Topic, change.Group, AclV2Actions.Sub);
                 break;
             case RequestCode.DeleteTopicInBrokerList:
-                foreach (var topic in TopicDeletionList.Decode(body).Topics) TopicAndGroup(needs, topic, null, AclV2Actions.Delete);
+                foreach (var topic in TopicList.Decode(body).Topics) TopicAndGroup(needs, topic, null, AclV2Actions.Delete);
                 break;
             case RequestCode.DeleteSubscriptiongroupList:
                 Groups(needs, [.. GroupDeletionList.Decode(body).Groups], AclV2Actions.Delete);

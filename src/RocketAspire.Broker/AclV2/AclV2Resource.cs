@@ -18,7 +18,6 @@ internal enum AclV2Pattern : byte
     Literal,
 }
 
-/// <summary>What a policy is about, or a request touches.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/auth/src/main/java/org/apache/rocketmq/auth/authorization/model/Resource.java
@@ -71,7 +70,6 @@ internal readonly record struct AclV2Resource(AclV2ResourceType Type, AclV2Patte
             _ => asked.Name == Name,
         });
 
-    /// <summary>As it is written.</summary>
     public override string ToString() => Type == AclV2ResourceType.Any ? "*" : Pattern switch
     {
         AclV2Pattern.Any => $"{Type}:*",

@@ -33,7 +33,6 @@ internal sealed class AclV2Store
     /// <summary>What is in force, and on disk.</summary>
     public AclV2Metadata Current => Volatile.Read(ref _current);
 
-    /// <param name="options">Names the initial users.</param>
     /// <param name="configDirectory">The store's <c>config/</c>.</param>
     /// <exception cref="StoreException">The file can't be read; one line.</exception>
     /// <exception cref="InvalidDataException">An account file of ACL 1.0 can't be.</exception>
@@ -116,7 +115,7 @@ internal sealed class AclV2Store
 
     private async Task<AclV2Metadata> MigrateAsync(AclV2Metadata metadata, AclOptions accounts, TimeProvider time)
     {
-        await using var old = AclV1Store.Open(accounts, time, _logger);
+        await using var old = AclV1Store.Open(accounts, time, _logger, guardsClients: false);
         foreach (var account in old.Rules.Files.SelectMany(static file => file.Accounts).DistinctBy(static account => account.AccessKey))
         {
             if (metadata.Users.ContainsKey(account.AccessKey)) continue;

@@ -1,8 +1,5 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Broker.AclV2;
 
-/// <summary>A user as the broker keeps it.</summary>
 internal sealed record AclV2User(string Name, string Password, bool IsSuper = false, bool IsDisabled = false)
 {
     /// <summary>The form in which it is stored and sent to tools.</summary>

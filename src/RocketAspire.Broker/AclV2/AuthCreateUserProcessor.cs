@@ -1,11 +1,9 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.AclV2;
 
-/// <summary>AUTH_CREATE_USER (3001).</summary>
 internal sealed class AuthCreateUserProcessor(AclV2Store? store, ILogger logger) : AclV2Processor(RequestCode.AuthCreateUser, store)
 {
     protected override async ValueTask<RemotingCommand> AnswerAsync(

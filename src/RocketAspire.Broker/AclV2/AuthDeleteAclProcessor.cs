@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

@@ -1,4 +1,3 @@
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

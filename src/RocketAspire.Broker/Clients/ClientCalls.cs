@@ -1,6 +1,5 @@
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
@@ -9,7 +8,7 @@ namespace RocketAspire.Broker.Clients;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/client/net/Broker2Client.java
 /// </remarks>
-public sealed class ClientCalls(ConsumerGroupTable consumers)
+internal sealed class ClientCalls(ConsumerGroupTable consumers)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 

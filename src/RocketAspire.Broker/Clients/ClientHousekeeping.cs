@@ -7,7 +7,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Clients;
 
 /// <summary>Removes clients that disconnected or stopped sending heartbeats, and notifies a group's members of changes.</summary>
-public sealed class ClientHousekeeping : IAsyncDisposable
+internal sealed class ClientHousekeeping : IAsyncDisposable
 {
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(10);
 

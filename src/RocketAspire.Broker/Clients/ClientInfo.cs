@@ -5,7 +5,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Clients;
 
 /// <summary>A client on one connection, as its last heartbeat describes it.</summary>
-public sealed class ClientInfo(RemotingConnection connection, string clientId, LanguageCode language, int version, long seenAt)
+internal sealed class ClientInfo(RemotingConnection connection, string clientId, LanguageCode language, int version, long seenAt)
 {
     private long _seenAt = seenAt;
 

@@ -10,19 +10,13 @@ namespace RocketAspire.Broker.Clients;
 /// <summary>
 /// CONSUME_MESSAGE_DIRECTLY (309): gives one message to one consumer and tells how it fared. The group's progress stays as it is.
 /// </summary>
-internal sealed class ConsumeMessageDirectlyProcessor(ClientCalls calls, MessageStore store, BrokerAddress address) : IRequestProcessor
+internal sealed class ConsumeMessageDirectlyProcessor(ClientCalls calls, MessageStore store, BrokerAddress address)
+    : HeaderProcessor<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly)
 {
-    public int Code => RequestCode.ConsumeMessageDirectly;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, ConsumeMessageDirectlyRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<ConsumeMessageDirectlyRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (header.MsgId is null || !MessageId.TryParse(header.MsgId, out _, out var offset))
             return request.CreateResponse(ResponseCode.SystemError, $"{header.MsgId} is no message id");
 

@@ -4,12 +4,11 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
-/// <summary>The consumers of each group that are connected now, and what they subscribe to.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/client/ConsumerManager.java
 /// </remarks>
-public sealed class ConsumerGroupTable(TimeProvider time)
+internal sealed class ConsumerGroupTable(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, ConsumerGroup> _groups = new(StringComparer.Ordinal);
@@ -65,7 +64,6 @@ public sealed class ConsumerGroupTable(TimeProvider time)
         }
     }
 
-    /// <summary>The group's connected clients.</summary>
     public List<ClientInfo> Clients(string groupName)
     {
         lock (_gate) return _groups.TryGetValue(groupName, out var group) ? [.. group.Clients.Values] : [];
@@ -73,7 +71,6 @@ public sealed class ConsumerGroupTable(TimeProvider time)
 
     public ClientInfo? FindClient(string groupName, string clientId) => Clients(groupName).Find(client => client.ClientId == clientId);
 
-    /// <summary>The connected groups that subscribe to the topic.</summary>
     public List<string> GroupsOf(string topic)
     {
         lock (_gate)

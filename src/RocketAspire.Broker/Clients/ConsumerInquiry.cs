@@ -6,11 +6,10 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Clients;
 
 /// <summary>Asks a consumer what it subscribes to and which queues it has, as tools do (GET_CONSUMER_RUNNING_INFO, 307).</summary>
-public static class ConsumerInquiry
+internal static class ConsumerInquiry
 {
     /// <summary>Returns null when the consumer can't answer or doesn't answer in time.</summary>
     /// <param name="clientId">Empty when it isn't known: Java's clients don't look at it.</param>
-    /// <param name="timeout">How long to wait.</param>
     public static async Task<ConsumerRunningInfo?> AskAsync(RemotingConnection connection, string group, string clientId, TimeSpan timeout)
     {
         try

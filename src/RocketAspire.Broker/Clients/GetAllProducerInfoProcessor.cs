@@ -1,11 +1,8 @@
-using RocketAspire.Broker.Requests;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
-/// <summary>GET_ALL_PRODUCER_INFO (328): the connected producers of all groups.</summary>
 internal sealed class GetAllProducerInfoProcessor(ProducerTable producers, TimeProvider time)
     : ImmediateProcessor(RequestCode.GetAllProducerInfo)
 {

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -6,7 +5,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
-/// <summary>GET_PRODUCER_CONNECTION_LIST (204): a producer group's members.</summary>
 internal sealed class GetProducerConnectionListProcessor(ProducerTable producers)
     : ImmediateProcessor<GetProducerConnectionListRequestHeader>(RequestCode.GetProducerConnectionList)
 {

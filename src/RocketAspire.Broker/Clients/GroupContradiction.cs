@@ -3,8 +3,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Clients;
 
-/// <summary>A consumer of a group.</summary>
-/// <param name="Address">Where it comes from.</param>
 /// <param name="Consumer">Its last heartbeat.</param>
 /// <param name="Client">Its connection to this broker; null behind a proxy.</param>
 internal sealed record GroupMember(string ClientId, string Address, ConsumerData Consumer, ClientInfo? Client)

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
 /// <summary>Checks every two seconds for groups whose members contradict each other, and logs when a problem begins and ends.</summary>
-public sealed class GroupWatch : IAsyncDisposable
+internal sealed class GroupWatch : IAsyncDisposable
 {
     // More problems than this probably share one cause, and tools print a line for each.
     private const int MaxReported = 100;
@@ -27,7 +26,6 @@ public sealed class GroupWatch : IAsyncDisposable
         _timer = time.CreateTimer(static watch => _ = ((GroupWatch)watch!).LookAsync(), this, Interval, Interval);
     }
 
-    /// <summary>What is wrong now, by group.</summary>
     public IReadOnlyDictionary<string, string> Problems => _problems;
 
     /// <summary>Runs one check, unless another one is running.</summary>

@@ -11,21 +11,14 @@ namespace RocketAspire.Broker.Clients;
 /// INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223): asks a group's consumers for their offsets (GET_CONSUMER_STATUS_FROM_CLIENT, 221). Consumers
 /// that don't answer are left out.
 /// </summary>
-internal sealed class InvokeBrokerToGetConsumerStatusProcessor(ConsumerGroupTable consumers) : IRequestProcessor
+internal sealed class InvokeBrokerToGetConsumerStatusProcessor(ConsumerGroupTable consumers)
+    : HeaderProcessor<GetConsumerStatusRequestHeader>(RequestCode.InvokeBrokerToGetConsumerStatus)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
-    public int Code => RequestCode.InvokeBrokerToGetConsumerStatus;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, GetConsumerStatusRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<GetConsumerStatusRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         var clients = consumers.Clients(header.Group);
         if (clients.Count == 0)
             return request.CreateResponse(ResponseCode.SystemError, $"No Any Consumer online in the consumer group: [{header.Group}]");

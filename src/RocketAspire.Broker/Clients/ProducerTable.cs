@@ -3,8 +3,7 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Clients;
 
-/// <summary>The producers of each group that are connected now.</summary>
-public sealed class ProducerTable(TimeProvider time)
+internal sealed class ProducerTable(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Dictionary<RemotingConnection, ClientInfo>> _groups = new(StringComparer.Ordinal);
@@ -30,7 +29,6 @@ public sealed class ProducerTable(TimeProvider time)
         }
     }
 
-    /// <summary>The group's producers; null when it has none.</summary>
     public List<ClientInfo>? Find(string group)
     {
         lock (_gate) return _groups.TryGetValue(group, out var clients) ? [.. clients.Values] : null;
@@ -53,7 +51,6 @@ public sealed class ProducerTable(TimeProvider time)
         }
     }
 
-    /// <summary>All producers by group.</summary>
     public List<KeyValuePair<string, List<ClientInfo>>> All()
     {
         lock (_gate)

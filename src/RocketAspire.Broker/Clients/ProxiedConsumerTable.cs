@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Clients;
 /// Consumers that are connected to a proxy and not to this broker. Admin tools see them and can ask them; queues are shared out without
 /// them, since they pop.
 /// </summary>
-public sealed class ProxiedConsumerTable(TimeProvider time)
+internal sealed class ProxiedConsumerTable(TimeProvider time)
 {
     private readonly Lock _gate = new();
 

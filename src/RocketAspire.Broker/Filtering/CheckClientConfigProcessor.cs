@@ -12,16 +12,9 @@ internal sealed class CheckClientConfigProcessor(FilterFactory filters) : Immedi
     {
         // Old clients ask with an empty body.
         if (request.Body.IsEmpty) return request.CreateResponse(ResponseCode.Success);
-        try
-        {
-            var body = CheckClientBody.Decode(request.Body.Span);
-            return body.Subscription is { } subscription && filters.Check(subscription) is { } refusal
-                ? request.CreateResponse(refusal.Code, refusal.Remark)
-                : request.CreateResponse(ResponseCode.Success);
-        }
-        catch (FastJsonException e)
-        {
-            return request.CreateResponse(ResponseCode.SystemError, "the body can't be read: " + e.Message);
-        }
+        if (request.Read(CheckClientBody.Decode, out var body) is { } unreadable) return unreadable;
+        return body.Subscription is { } subscription && filters.Check(subscription) is { } refusal
+            ? request.CreateResponse(refusal.Code, refusal.Remark)
+            : request.CreateResponse(ResponseCode.Success);
     }
 }

@@ -6,16 +6,14 @@ using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Filtering;
 
 /// <summary>Makes the filters of subscriptions. Parsed expressions are kept, since a pull may bring its own with it each time.</summary>
-public sealed class FilterFactory(ConsumerGroupTable consumers, LiveOptions liveOptions)
+internal sealed class FilterFactory(ConsumerGroupTable consumers, LiveOptions liveOptions)
 {
     private const int MaxKept = 1000;
     private const int MaxKeptLength = 64 * 1024;
@@ -24,7 +22,6 @@ public sealed class FilterFactory(ConsumerGroupTable consumers, LiveOptions live
 
     internal ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>The error text for a type of filter that this broker doesn't support.</summary>
     public static string UnsupportedExpression(string expressionType) =>
         $"The broker does not support consumer to filter message by {expressionType}";
 

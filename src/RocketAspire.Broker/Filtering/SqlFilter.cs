@@ -4,8 +4,7 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Filtering;
 
-/// <summary>Keeps messages whose properties an expression wants.</summary>
-public sealed class SqlFilter(SqlExpression expression) : IQueueFilter
+internal sealed class SqlFilter(SqlExpression expression) : IQueueFilter
 {
     public bool ReadsRecords => true;
 
@@ -20,7 +19,7 @@ public sealed class SqlFilter(SqlExpression expression) : IQueueFilter
 /// For a retry topic with filterSupportRetry: each message is judged by what the group wants of the topic that it came from,
 /// so that a group which has changed its expression isn't given retries of what it no longer wants.
 /// </summary>
-public sealed class RetryFilter(Func<string, SqlExpression?> expressionOf) : IQueueFilter
+internal sealed class RetryFilter(Func<string, SqlExpression?> expressionOf) : IQueueFilter
 {
     public bool ReadsRecords => true;
 

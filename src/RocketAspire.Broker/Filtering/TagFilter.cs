@@ -1,5 +1,4 @@
 using System.Numerics;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Filtering;
@@ -7,7 +6,7 @@ namespace RocketAspire.Broker.Filtering;
 /// <summary>
 /// Keeps messages by the hash of their tag. Two tags may share a hash: the consumer compares the strings again, as with Apache.
 /// </summary>
-public sealed class TagFilter : IQueueFilter
+internal sealed class TagFilter : IQueueFilter
 {
     private readonly IReadOnlyList<int> _codes;
 

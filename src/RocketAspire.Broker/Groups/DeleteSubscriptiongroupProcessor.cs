@@ -7,20 +7,13 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Groups;
 
-/// <summary>DELETE_SUBSCRIPTIONGROUP (207): deletes a consumer group's settings, and its offsets on request.</summary>
-internal sealed class DeleteSubscriptiongroupProcessor(GroupDeletion deletion, ReleaseRules rules, ILogger logger) : IRequestProcessor
+internal sealed class DeleteSubscriptiongroupProcessor(GroupDeletion deletion, ReleaseRules rules, ILogger logger)
+    : HeaderProcessor<DeleteSubscriptionGroupRequestHeader>(RequestCode.DeleteSubscriptiongroup)
 {
-    public int Code => RequestCode.DeleteSubscriptiongroup;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, DeleteSubscriptionGroupRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<DeleteSubscriptionGroupRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         var withOffsets = rules.DeleteOffsetsField is { } field ? request.ExtFields.GetBoolean(field, false) : header.CleanOffset;
         if (await deletion.DeleteAsync([header.GroupName], withOffsets).ConfigureAwait(false) is { } refusal)
             return request.CreateResponse(refusal.Code, refusal.Remark);

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -6,7 +5,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Groups;
 
-/// <summary>GET_SUBSCRIPTIONGROUP_CONFIG (352): one consumer group's settings.</summary>
 internal sealed class GetSubscriptiongroupConfigProcessor(SubscriptionGroupTable groups)
     : ImmediateProcessor<GroupRequestHeader>(RequestCode.GetSubscriptiongroupConfig)
 {

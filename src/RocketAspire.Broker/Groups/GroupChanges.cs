@@ -2,13 +2,11 @@ using System.Diagnostics;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Groups;
 
 /// <summary>Checks and applies changes of consumer groups' settings, and makes them durable before the answer.</summary>
-public sealed class GroupChanges(SubscriptionGroupTable groups, ITableCommit commit, LiveOptions liveOptions, EventMetrics events)
+internal sealed class GroupChanges(SubscriptionGroupTable groups, ITableCommit commit, LiveOptions liveOptions, EventMetrics events)
 {
     /// <summary>Creates or changes all of them or none. Null when that is done, else why not.</summary>
     public async ValueTask<Refusal?> PutAsync(IReadOnlyList<SubscriptionGroupConfig> configs)

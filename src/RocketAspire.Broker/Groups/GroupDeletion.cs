@@ -1,11 +1,10 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Groups;
 
 /// <summary>Deletes consumer groups' settings, and their progress if asked for: safe before the answer.</summary>
-public sealed class GroupDeletion(
+internal sealed class GroupDeletion(
     SubscriptionGroupTable groups, ConsumerOffsetTable offsets, TableCommits commits, LiveOptions liveOptions)
 {
     /// <summary>Null when that is done, else why not.</summary>

@@ -1,13 +1,11 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Requests;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Groups;
 
-/// <summary>UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200): a consumer group's settings.</summary>
 internal sealed class UpdateAndCreateSubscriptiongroupProcessor(GroupChanges admin, ILogger logger) : IRequestProcessor
 {
     public int Code => RequestCode.UpdateAndCreateSubscriptiongroup;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Filtering;
 using RocketAspire.Broker.Logs;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Sending;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;

@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Clients;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;

@@ -1,12 +1,10 @@
 using RocketAspire.Broker.Clients;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Heartbeats;
 
-/// <summary>UNREGISTER_CLIENT (35): a client leaves a group in good order.</summary>
 internal sealed class UnregisterClientProcessor(ProducerTable producers, ConsumerGroupTable consumers)
     : ImmediateProcessor<UnregisterClientRequestHeader>(RequestCode.UnregisterClient)
 {

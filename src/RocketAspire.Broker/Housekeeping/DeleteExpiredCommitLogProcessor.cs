@@ -7,17 +7,11 @@ namespace RocketAspire.Broker.Housekeeping;
 /// DELETE_EXPIRED_COMMITLOG (329): deletes log files older than fileReservedTime now instead of at deleteWhen. It answers before they are
 /// deleted.
 /// </summary>
-internal sealed class DeleteExpiredCommitLogProcessor(StoreCleaner cleaner) : IRequestProcessor
+internal sealed class DeleteExpiredCommitLogProcessor(StoreCleaner cleaner) : ImmediateProcessor(RequestCode.DeleteExpiredCommitlog)
 {
-    public int Code => RequestCode.DeleteExpiredCommitlog;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         cleaner.Ask();
-        return new(request.CreateResponse(ResponseCode.Success));
+        return request.CreateResponse(ResponseCode.Success);
     }
 }

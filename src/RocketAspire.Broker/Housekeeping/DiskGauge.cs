@@ -11,7 +11,7 @@ namespace RocketAspire.Broker.Housekeeping;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/DefaultMessageStore.java
 /// (isSpaceFull)
 /// </remarks>
-public sealed class DiskGauge : IAsyncDisposable
+internal sealed class DiskGauge : IAsyncDisposable
 {
     private static readonly TimeSpan FirstLook = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -31,7 +31,6 @@ public sealed class DiskGauge : IAsyncDisposable
     /// <summary>Why nothing may be stored; null while there is room.</summary>
     public string? Full => _full;
 
-    /// <summary>Where the log lies.</summary>
     public string CommitLogFolder =>
         _liveOptions.Current.Store is var store && store.CommitLogDirectory is { } own
             ? own

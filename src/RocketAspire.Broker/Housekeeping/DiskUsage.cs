@@ -4,7 +4,7 @@ using RocketAspire.Platform;
 namespace RocketAspire.Broker.Housekeeping;
 
 /// <summary>How full the disks are that hold the log, the consume queues and the index: 0 to 1, negative when not known.</summary>
-public readonly record struct DiskUsage(double CommitLog, double ConsumeQueue, double Index)
+internal readonly record struct DiskUsage(double CommitLog, double ConsumeQueue, double Index)
 {
     /// <summary>The higher usage of the two disks that decide whether writes are allowed.</summary>
     public double Highest => Math.Max(CommitLog, ConsumeQueue);

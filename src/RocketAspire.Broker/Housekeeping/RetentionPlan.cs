@@ -13,9 +13,8 @@ namespace RocketAspire.Broker.Housekeeping;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/DefaultMessageStore.java
 /// (CleanCommitLogService)
 /// </remarks>
-public readonly record struct RetentionPlan(bool IsTime, bool IsShort, bool AtOnce)
+internal readonly record struct RetentionPlan(bool IsTime, bool IsShort, bool AtOnce)
 {
-    /// <param name="localTime">The time that deleteWhen is compared with.</param>
     /// <param name="usage">An unknown usage is no reason to delete.</param>
     /// <param name="isAsked">An operator asked for it.</param>
     public static RetentionPlan Make(RetentionOptions options, DateTimeOffset localTime, DiskUsage usage, bool isAsked)

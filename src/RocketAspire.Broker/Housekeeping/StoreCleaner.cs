@@ -13,7 +13,7 @@ namespace RocketAspire.Broker.Housekeeping;
 /// broker needs them. It logs the messages that it deletes before they were consumed.
 /// </summary>
 /// <remarks>The size limit deletes whole files of the usual size, so that a temporary store also opens as a kept one.</remarks>
-public sealed class StoreCleaner(
+internal sealed class StoreCleaner(
     MessageStore store,
     IReplicatedWrites writes,
     DiskGauge gauge,

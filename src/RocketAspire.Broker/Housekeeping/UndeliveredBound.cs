@@ -8,7 +8,6 @@ internal static class UndeliveredBound
     /// <summary>
     /// The lowest physical offset to which the queues lead from the progress on; <see cref="long.MaxValue"/> when all is done.
     /// </summary>
-    /// <param name="progress">The next message to process in each queue.</param>
     public static long From(MessageStore store, string topic, IEnumerable<(int QueueId, long Offset)> progress)
     {
         var lowest = long.MaxValue;

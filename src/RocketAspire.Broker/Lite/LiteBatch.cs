@@ -18,19 +18,15 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
 
     public int Bytes => _bytes;
 
-    /// <summary>The lite topics of which it holds messages.</summary>
     public IReadOnlyCollection<string> Names => _liteTopics;
 
     public bool IsFull => !HasRoomAfter(0, 0);
 
-    /// <summary>Whether another message may follow so many of so many bytes.</summary>
     public bool HasRoomAfter(int messages, int bytes) =>
         Count + messages < maxMessages && (Count + messages == 0 || _bytes + bytes < maxBytes);
 
-    /// <summary>Whether it holds messages of the lite topic.</summary>
     public bool Has(string liteTopic) => _liteTopics.Contains(liteTopic);
 
-    /// <param name="liteTopic">The message's lite topic.</param>
     /// <param name="record">The message with its place in the lite topic.</param>
     /// <param name="count">How often it was handed out before.</param>
     public void Add(string liteTopic, MessageRecord record, int count)

@@ -47,7 +47,6 @@ internal sealed class LiteGroups(LiteService lite, ReplicatedTables tables, Cons
         return topics;
     }
 
-    /// <summary>The groups that read the topic's lite topics.</summary>
     public IEnumerable<string> GroupsOf(string topic) =>
         tables.Topics.Find(topic) is { } config && LiteService.IsParent(config)
             ? tables.Groups.Names.Where(group => ParentOf(group) == topic)

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 

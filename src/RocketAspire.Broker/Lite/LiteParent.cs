@@ -1,8 +1,5 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Broker.Lite;
 
-/// <summary>The index of one parent topic's lite topics.</summary>
 internal sealed class LiteParent(string topic)
 {
     public string Topic => topic;
@@ -41,6 +38,5 @@ internal sealed class LiteParent(string topic)
     /// <summary>The topic's settings for which <see cref="QueueCount"/> was found.</summary>
     public TopicConfig? Config { get; set; }
 
-    /// <summary>How many queues may hold its messages.</summary>
     public int QueueCount { get; set; }
 }

@@ -23,7 +23,6 @@ internal sealed class LiteQueue
     /// <summary>Unix milliseconds.</summary>
     public long StoredAt(int index) => _messages[index].StoredAt;
 
-    /// <summary>The parent's queue that holds the message.</summary>
     public int QueueIdAt(int index) => _messages[index].QueueId;
 
     /// <summary><see cref="End"/> for the index behind the last message.</summary>
@@ -31,7 +30,6 @@ internal sealed class LiteQueue
 
     /// <param name="place">Greater than the places of all earlier messages.</param>
     /// <param name="storedAt">Unix milliseconds.</param>
-    /// <param name="queueId">Of the parent.</param>
     /// <param name="lifetimeMs">After so long without a message the earlier ones had expired; 0: never.</param>
     public void Add(long place, long storedAt, int queueId, long lifetimeMs)
     {

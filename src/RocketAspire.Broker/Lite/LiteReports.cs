@@ -12,7 +12,6 @@ namespace RocketAspire.Broker.Lite;
 /// </remarks>
 internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
 {
-    /// <summary>How far a group is behind in one lite topic.</summary>
     private sealed record Lag(string LiteTopic, long Messages, long OldestAt);
 
     public byte[] OfBroker()
@@ -23,8 +22,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
             json.Property("cqTableSize", 0);
             json.Property("currentLmqNum", parents.Sum(static parent => parent.Queues.Count));
             json.Property("eventMapSize", lite.Held.Count);
-            json.Key("groupMeta");
-            json.StartObject();
+            json.StartObject("groupMeta");
             foreach (var parent in parents) json.Property(parent.Topic, GroupsOf(parent.Topic));
             json.EndObject();
             json.Property("liteSubscriptionCount", lite.Subscriptions.Count);
@@ -32,8 +30,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
             json.Property("offsetTableSize", tables.ConsumerOffsets.Keys.Count());
             json.Property("orderInfoCount", 0);
             json.Property("storeType", "default");
-            json.Key("topicMeta");
-            json.StartObject();
+            json.StartObject("topicMeta");
             foreach (var parent in parents) json.Property(parent.Topic, parent.Queues.Count);
             json.EndObject();
         });
@@ -65,8 +62,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
             json.Property("liteTopic", liteTopic);
             json.Property("parentTopic", topic);
             json.Property("shardingToBroker", queue is not null);
-            json.Key("subscriber");
-            json.StartArray();
+            json.StartArray("subscriber");
             foreach (var client in clients)
             {
                 json.StartObject();
@@ -76,8 +72,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
             }
 
             json.EndArray();
-            json.Key("topicOffset");
-            json.StartObject();
+            json.StartObject("topicOffset");
             json.Property("lastUpdateTimestamp", queue?.LastStoredAt ?? 0);
             json.Property("maxOffset", queue?.End ?? 0);
             json.Property("minOffset", queue?.First ?? 0);
@@ -120,8 +115,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
             json.Property("liteTopic", liteTopic);
             if (names is [var only] && parent.Queues.GetValueOrDefault(only) is { } queue)
             {
-                json.Key("liteTopicOffsetWrapper");
-                json.StartObject();
+                json.StartObject("liteTopicOffsetWrapper");
                 json.Property("brokerOffset", queue.End);
                 json.Property("consumerOffset", tables.ConsumerOffsets.Query(group, LiteTopics.Queue(topic, only), 0));
                 json.Property("lastTimestamp", queue.LastStoredAt);
@@ -135,8 +129,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
 
     private static void Write(FastJsonWriter json, string name, IEnumerable<Lag> lags)
     {
-        json.Key(name);
-        json.StartArray();
+        json.StartArray(name);
         foreach (var lag in lags)
         {
             json.StartObject();
@@ -149,7 +142,6 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         json.EndArray();
     }
 
-    /// <summary>Null when the group has taken everything.</summary>
     private Lag? LagOf(LiteParent parent, string liteTopic, string group)
     {
         lock (parent.Gate)

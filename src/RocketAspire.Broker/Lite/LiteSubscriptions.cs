@@ -19,7 +19,6 @@ internal sealed class LiteSubscriptions(TimeProvider time)
 
     public IEnumerable<LiteClient> All => _clients.Select(static pair => pair.Value);
 
-    /// <summary>Subscriptions of all clients together.</summary>
     public int Count => Volatile.Read(ref _count);
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();

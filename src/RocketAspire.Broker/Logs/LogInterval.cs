@@ -7,7 +7,6 @@ internal sealed class LogInterval(TimeProvider time, TimeSpan interval)
     private long? _last;
     private long _leftOut;
 
-    /// <summary>Whether to log now.</summary>
     /// <param name="leftOut">How many warnings were left out since the last one.</param>
     public bool TryBegin(out long leftOut)
     {

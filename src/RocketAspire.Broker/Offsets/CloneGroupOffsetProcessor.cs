@@ -9,7 +9,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Offsets;
 
-/// <summary>CLONE_GROUP_OFFSET (314): copies one group's offsets to another group.</summary>
 internal sealed class CloneGroupOffsetProcessor(
     TopicConfigTable topics,
     ConsumerOffsetTable offsets,
@@ -18,19 +17,11 @@ internal sealed class CloneGroupOffsetProcessor(
     LiteGroups liteGroups,
     ITableCommit commit,
     LiveOptions liveOptions
-) : IRequestProcessor
+) : HeaderProcessor<CloneGroupOffsetRequestHeader>(RequestCode.CloneGroupOffset)
 {
-    public int Code => RequestCode.CloneGroupOffset;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, CloneGroupOffsetRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<CloneGroupOffsetRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         // A slave's offsets are its master's.
         if (liveOptions.Current.IsSlave) return request.CreateResponse(ResponseCode.SystemError, Refusal.SlaveRemark);
         if (commit.Begin(out var ticket) is { } notHere) return request.CreateResponse(notHere.Code, notHere.Remark);

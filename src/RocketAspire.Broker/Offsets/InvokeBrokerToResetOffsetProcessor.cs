@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Lite;
 using RocketAspire.Broker.Logs;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol;

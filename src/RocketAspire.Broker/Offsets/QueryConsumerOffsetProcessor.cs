@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Popping;
 using RocketAspire.Broker.Pulling;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -9,7 +8,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Offsets;
 
-/// <summary>QUERY_CONSUMER_OFFSET (14): a group's offset in a queue.</summary>
 internal sealed class QueryConsumerOffsetProcessor(
     ReportedOffsets offsets, MessageStore store, RecentMessages recent, ReleaseRules rules)
     : ImmediateProcessor<QueryConsumerOffsetRequestHeader>(RequestCode.QueryConsumerOffset)

@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Lite;
 using RocketAspire.Broker.Pulling;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;

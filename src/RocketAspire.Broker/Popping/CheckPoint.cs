@@ -4,7 +4,6 @@ namespace RocketAspire.Broker.Popping;
 internal readonly record struct CheckPointKey(string Topic, string Group, int QueueId, long StartOffset, long PopTime);
 
 /// <summary>Messages that were handed out together and are invisible until their time is over. Guarded by the ledger's lock.</summary>
-/// <param name="key">Identifies the pop.</param>
 /// <param name="offsets">Their places in the queue, ascending.</param>
 /// <param name="invisibleTime">Milliseconds from the pop.</param>
 /// <param name="reviveQueue">Queue of the revive log in which it was written down.</param>

@@ -48,7 +48,6 @@ internal sealed class OrderInfo
         }
     }
 
-    /// <summary>Messages that are not acknowledged.</summary>
     public int Left => Offsets.Length - BitOperations.PopCount(Acknowledged);
 
     /// <summary>First message that isn't acknowledged; behind the last when all are.</summary>
@@ -91,13 +90,11 @@ internal sealed class OrderInfo
         json.Property("cm", unchecked((long)Acknowledged));
         json.Property("i", InvisibleTime);
         json.Property("l", PopTime);
-        json.Key("o");
-        json.StartArray();
+        json.StartArray("o");
         // The first as it is, the others as distances from it.
         for (var i = 0; i < Offsets.Length; i++) json.Value(i == 0 ? Offsets[0] : Offsets[i] - Offsets[0]);
         json.EndArray();
-        json.Key("oc");
-        json.StartObject();
+        json.StartObject("oc");
         foreach (var (offset, count) in Consumed)
         {
             json.Key(offset);
@@ -105,8 +102,7 @@ internal sealed class OrderInfo
         }
 
         json.EndObject();
-        json.Key("ot");
-        json.StartObject();
+        json.StartObject("ot");
         foreach (var (offset, time) in NextVisible)
         {
             json.Key(offset);

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>How acknowledging an ordered message ended.</summary>
 internal enum OrderAck
 {
     /// <summary>The group's offset is to be moved.</summary>
@@ -87,7 +86,6 @@ internal sealed class OrderInfoTable : IReplicatedTable
         return counts;
     }
 
-    /// <summary>Drops the group's in-flight messages of this topic.</summary>
     public void Forget(string topic, string group)
     {
         lock (_gate)
@@ -127,7 +125,6 @@ internal sealed class OrderInfoTable : IReplicatedTable
         }
     }
 
-    /// <summary>Whether the group has popped the queue in order.</summary>
     public bool Has(string topic, string group, int queueId)
     {
         // Each commit of an offset asks, and most groups never pop in order.
@@ -135,9 +132,7 @@ internal sealed class OrderInfoTable : IReplicatedTable
         lock (_gate) return Find(topic, group, queueId) is not null;
     }
 
-    /// <param name="offset">The message's place.</param>
     /// <param name="popTime">Of its receipt.</param>
-    /// <param name="committed">The group's offset.</param>
     /// <param name="next">What the group's offset is to be.</param>
     public OrderAck Acknowledge(string topic, string group, int queueId, long offset, long popTime, long committed, out long next)
     {
@@ -222,13 +217,11 @@ internal sealed class OrderInfoTable : IReplicatedTable
         lock (_gate)
         {
             json.StartObject();
-            json.Key("table");
-            json.StartObject();
+            json.StartObject("table");
             var named = _table.Select(static pair => (Key: $"{pair.Key.Topic}@{pair.Key.Group}", Queues: pair.Value));
             foreach (var (key, queues) in named.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
             {
-                json.Key(key);
-                json.StartObject();
+                json.StartObject(key);
                 foreach (var (queueId, info) in queues)
                 {
                     json.Key(queueId.ToString(CultureInfo.InvariantCulture));

@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -20,26 +19,18 @@ internal sealed class PeekMessageProcessor(
     MessageStore store,
     TopicConfigTable topics,
     LiveOptions liveOptions
-) : IRequestProcessor
+) : ImmediateProcessor<PeekMessageRequestHeader>(RequestCode.PeekMessage)
 {
-    public int Code => RequestCode.PeekMessage;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request, PeekMessageRequestHeader header)
     {
-        if (!RequestHeader.TryRead<PeekMessageRequestHeader>(request.ExtFields, out var header, out var problem))
-            return new(request.CreateResponse(ResponseCode.SystemError, problem));
         if (
             check.CheckRead(connection, "peeking message", header.ConsumerGroup, header.Topic, header.QueueId, out var topic) is { } refusal
         )
         {
-            return new(request.CreateResponse(refusal.Code, refusal.Remark));
+            return request.CreateResponse(refusal.Code, refusal.Remark);
         }
 
-        return new(Peek(request, header, topic));
+        return Peek(request, header, topic);
     }
 
     private RemotingCommand Peek(RemotingCommand request, PeekMessageRequestHeader header, TopicConfig topic)

@@ -1,12 +1,10 @@
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Takes acknowledgements of popped messages, ordered ones and others.</summary>
 /// <remarks>
 /// An ordered acknowledgement of a pop that this node doesn't know may be for the previous leader. It counts only for the group's next
 /// message, and only when the log holds no deletion of the topic. Without <c>behaveLike</c>, it also doesn't count for a message that was
@@ -31,7 +29,6 @@ internal sealed class PopAcks(
     /// <summary>
     /// Returns null when the acknowledgement is applied, or silently ignored because it is late. Otherwise returns the refusal.
     /// </summary>
-    /// <param name="key">The messages' check point.</param>
     /// <param name="reviveQid">Of the receipt.</param>
     /// <param name="written">Becomes the record in the log; stays as it is when there was nothing to write down.</param>
     public Refusal? Acknowledge(CheckPointKey key, int reviveQid, IReadOnlyList<long> messages, ref AppendResult? written)
@@ -50,7 +47,6 @@ internal sealed class PopAcks(
     }
 
     /// <summary>Null when the message stays invisible for the new time, else the refusal.</summary>
-    /// <param name="key">Its check point.</param>
     /// <param name="invisibleTime">Milliseconds from now.</param>
     /// <param name="isPutOff">The change doesn't count as an attempt.</param>
     /// <param name="popTime">Of the new receipt.</param>
@@ -105,7 +101,6 @@ internal sealed class PopAcks(
         holds.Notify(topic, group, queueId);
     }
 
-    /// <summary>Whether the queue holds that place.</summary>
     public bool IsThere(string topic, int queueId, long message)
     {
         var (min, max) = store.QueueBounds(topic, queueId);

@@ -5,7 +5,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Collects the messages of one pop from several queues.</summary>
 /// <param name="limitsTotal">False: each queue may give <paramref name="maxBytes"/>.</param>
 internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int reviveQid, bool limitsTotal)
 {
@@ -52,7 +51,6 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
     }
 
     /// <param name="counts">How often messages were handed out before, by their places.</param>
-    /// <param name="messages">How many messages the queue gave.</param>
     public void AddOrderCounts(string topic, int queueId, IReadOnlyDictionary<long, int> counts, int messages)
     {
         foreach (var (offset, count) in counts) PopInfo.AddOrderCount(_orderCounts, topic, queueId, offset, count);

@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Filtering;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
@@ -24,7 +23,6 @@ internal sealed class PopCheck(
     public Refusal? CheckFilter(string group, string topic, string? expression, string? type, out IQueueFilter? filter) =>
         filters.Make(group, topic, expression, type, out filter);
 
-    /// <summary>Checks that the group may read the queue, for a pop, a peek or a notification.</summary>
     /// <param name="what">What it does, for the refusal: <c>pop message</c>, <c>peeking message</c>.</param>
     /// <param name="queueId">Negative: any.</param>
     /// <param name="topic">The topic, when there is no refusal.</param>

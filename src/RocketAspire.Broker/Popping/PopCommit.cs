@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;

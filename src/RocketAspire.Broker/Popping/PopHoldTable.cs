@@ -5,7 +5,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Answers the pops or notifications that it has held.</summary>
 internal interface IHeldPopOwner
 {
     /// <summary>Retries the request, which may be held again until it expires. Called on the thread pool.</summary>
@@ -151,7 +150,6 @@ internal sealed class PopHoldTable : IAsyncDisposable
         WakeAll([pop]);
     }
 
-    /// <summary>Forgets the requests of a closed connection.</summary>
     public void RemoveConnection(RemotingConnection connection) => TakeAll(pop => ReferenceEquals(pop.Connection, connection));
 
     public ValueTask DisposeAsync() => _sweeper.DisposeAsync();

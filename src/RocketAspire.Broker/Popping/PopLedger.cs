@@ -32,9 +32,6 @@ internal sealed class PopLedger(
 
     public string ReviveTopic => log.Topic;
 
-    /// <summary>Check points that are not done.</summary>
-    public int Count => _state.Count;
-
     public PopQueue Queue(string topic, string group, int queueId) => _state.Queue(topic, group, queueId);
 
     /// <inheritdoc cref="PopState.Find"/>
@@ -116,7 +113,6 @@ internal sealed class PopLedger(
     public bool TryFinish(CheckPointKey key, IReadOnlyList<long> messages) => TryFinish(key, messages, out _);
 
     /// <inheritdoc cref="TryFinish(CheckPointKey, IReadOnlyList{long})"/>
-    /// <param name="key">The messages' check point.</param>
     /// <param name="record">The record in the log; null when there was nothing to write down.</param>
     public bool TryFinish(CheckPointKey key, IReadOnlyList<long> messages, out AppendResult? record)
     {

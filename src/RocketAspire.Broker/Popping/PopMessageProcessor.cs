@@ -2,7 +2,6 @@ using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -26,12 +25,6 @@ internal sealed class PopMessageProcessor(
 
     public int Code => RequestCode.PopMessage;
 
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => PopAsync(connection, request, cancellationToken);
-
     /// <summary>Retries a held pop, which may be held again until it expires.</summary>
     public void AnswerHeld(HeldPop held) => _ = AnswerHeldAsync(held);
 
@@ -41,7 +34,7 @@ internal sealed class PopMessageProcessor(
         RemotingCommand? response;
         try
         {
-            response = await PopAsync(held.Connection, held.Request, CancellationToken.None).ConfigureAwait(false);
+            response = await ProcessAsync(held.Connection, held.Request, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -51,7 +44,7 @@ internal sealed class PopMessageProcessor(
         if (response is not null) HeldAnswers.Send(held.Connection, held.Request, response);
     }
 
-    private async ValueTask<RemotingCommand?> PopAsync(
+    public async ValueTask<RemotingCommand?> ProcessAsync(
         RemotingConnection connection,
         RemotingCommand request,
         CancellationToken cancellationToken

@@ -64,7 +64,6 @@ internal sealed class PopMetrics : IDisposable
             Label("consumer_group", group), Label("topic", topic), Label("put_status", NameOf(status))));
     }
 
-    /// <summary>As Apache's PutMessageStatus calls it.</summary>
     private static string NameOf(AppendStatus status) => status switch
     {
         AppendStatus.Ok => "PUT_OK",

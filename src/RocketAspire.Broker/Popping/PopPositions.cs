@@ -6,7 +6,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Finds a group's position in a queue, and the start of a new group.</summary>
 internal sealed class PopPositions(PopLedger ledger, ConsumerOffsetTable offsets, MessageStore store, LiveOptions liveOptions)
 {
     private readonly RecentMessages _recent = new(store, liveOptions);

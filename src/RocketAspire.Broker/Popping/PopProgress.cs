@@ -10,8 +10,6 @@ namespace RocketAspire.Broker.Popping;
 internal readonly record struct PopPlace(long Done, long Next, long InFlight);
 
 /// <summary>Check points whose time is over and whose messages the reviver did not give back yet.</summary>
-/// <param name="ReviveQueue">Queue of the revive log that holds them.</param>
-/// <param name="Count">How many.</param>
 /// <param name="BehindMs">For how long the oldest has been due.</param>
 internal readonly record struct OverdueCheckPoints(int ReviveQueue, long Count, long BehindMs);
 
@@ -20,15 +18,13 @@ internal readonly record struct OverdueCheckPoints(int ReviveQueue, long Count, 
 /// <param name="VisibleAtMs">Unix milliseconds.</param>
 /// <param name="IsChanged">A consumer has changed their invisible time, as it does when its handler fails.</param>
 /// <param name="IsOrdered">They hold back the later messages of their queue or lite topic.</param>
-public sealed record InvisibleMessages(string Topic, string Group, long Count, long VisibleAtMs, bool IsChanged, bool IsOrdered = false);
+internal sealed record InvisibleMessages(string Topic, string Group, long Count, long VisibleAtMs, bool IsChanged, bool IsOrdered = false);
 
-/// <summary>How far popping has come, for metrics.</summary>
 internal sealed class PopProgress(PopLedger ledger, OrderInfoTable orders, LiveOptions liveOptions, TimeProvider time)
 {
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Null when the group doesn't pop that queue, or its offset was reset since.</summary>
-    /// <param name="committed">The group's offset there.</param>
     public PopPlace? Find(string topic, string group, int queueId, long committed) =>
         orders.InHand(topic, group, queueId, Now) is var (next, inFlight)
             ? new(committed, next, inFlight)

@@ -6,7 +6,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Reads one queue for a pop, and records the messages that it hands out.</summary>
 internal sealed class PopQueueReader(
     PopLedger ledger, OrderInfoTable orders, PopPositions positions, MessageStore store, LiveOptions liveOptions, BrokerAddress address,
     TimeProvider time)

@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Roles;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;

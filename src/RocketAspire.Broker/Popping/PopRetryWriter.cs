@@ -1,13 +1,11 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
-/// <summary>Copies a popped message into its group's retry topic.</summary>
 /// <remarks>
 /// It never creates a group. The messages of a deleted group return while it still has its offsets, and are dropped otherwise.
 /// </remarks>

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;

@@ -20,7 +20,6 @@ internal sealed class PopService : IAsyncDisposable
     private readonly TableFile _orderFile;
     private readonly ITimer _orderTimer;
 
-    /// <param name="tables">Topics, groups and offsets.</param>
     /// <param name="writer">Writes check points, acknowledgements and messages that are delivered again.</param>
     /// <param name="writes">Says whether this node takes writes: only then it hands messages out.</param>
     /// <param name="role">Null outside of DLedger groups.</param>
@@ -112,7 +111,6 @@ internal sealed class PopService : IAsyncDisposable
 
     public TopicQueues Queues { get; }
 
-    /// <summary>Which groups pop and which pull.</summary>
     public RequestModeTable Modes { get; }
 
     public TableFile ModeFile { get; }

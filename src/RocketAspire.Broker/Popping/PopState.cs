@@ -146,7 +146,6 @@ internal sealed class PopState
         lock (_gate) queue.Next = next;
     }
 
-    /// <summary>The queues in which a group has popped or has hidden a message.</summary>
     public List<PopQueue> Popped()
     {
         lock (_gate) return [.. _queues.Values.Where(static queue => queue.Next >= 0 || queue.HasOutstanding)];
@@ -158,7 +157,6 @@ internal sealed class PopState
         lock (_gate) return queue.Next > offset || queue.InFlight > 0;
     }
 
-    /// <summary>The queue's check points that are not done.</summary>
     public List<CheckPoint> Outstanding(PopQueue queue)
     {
         lock (_gate) return [.. queue.Outstanding];
@@ -225,7 +223,6 @@ internal sealed class PopState
         lock (_gate) return PopInvariants.OfCount(queue);
     }
 
-    /// <summary>Notes that a record was written to the revive log.</summary>
     public void Wrote(int reviveQueue, long reviveOffset)
     {
         lock (_gate) WroteLocked(reviveQueue, reviveOffset);

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>
@@ -11,7 +9,7 @@ namespace RocketAspire.Broker.Popping;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/client/src/main/java/org/apache/rocketmq/client/consumer/rebalance/AllocateMessageQueueAveragely.java
 /// </remarks>
-public static class QueueAllocation
+internal static class QueueAllocation
 {
     public const string Averagely = "AVG";
     public const string AveragelyByCircle = "AVG_BY_CIRCLE";
@@ -32,7 +30,6 @@ public static class QueueAllocation
 
     /// <summary>As <see cref="Allocate"/> for consumers that pop: they may take from each other's queues.</summary>
     /// <param name="strategy">AVG or AVG_BY_CIRCLE.</param>
-    /// <param name="client">Whose queues are asked for.</param>
     /// <param name="queues">All, sorted.</param>
     /// <param name="clients">All, sorted.</param>
     /// <param name="share">

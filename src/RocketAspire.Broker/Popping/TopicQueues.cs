@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

@@ -29,15 +29,13 @@ internal sealed class ColdReadLimits(LiveOptions liveOptions)
         var json = new FastJsonWriter();
         json.StartObject();
         json.Property("cgColdReadThreshold", Setting("cgColdReadThreshold", GroupThreshold));
-        json.Key("configTable");
-        json.StartObject();
+        json.StartObject("configTable");
         foreach (var (group, threshold) in _groups.ToArray().OrderBy(static pair => pair.Key, StringComparer.Ordinal))
             json.Property(group, threshold);
         json.EndObject();
         json.Property("globalAcc", 0);
         json.Property("globalColdReadThreshold", Setting("globalColdReadThreshold", GlobalThreshold));
-        json.Key("runtimeTable");
-        json.StartObject();
+        json.StartObject("runtimeTable");
         json.EndObject();
         json.EndObject();
         return json.ToArray();

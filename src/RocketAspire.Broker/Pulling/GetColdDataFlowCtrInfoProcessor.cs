@@ -4,13 +4,8 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>GET_COLD_DATA_FLOW_CTR_INFO (2003): the limits in force on reads of cold data.</summary>
-internal sealed class GetColdDataFlowCtrInfoProcessor(ColdReadLimits limits) : IRequestProcessor
+internal sealed class GetColdDataFlowCtrInfoProcessor(ColdReadLimits limits) : ImmediateProcessor(RequestCode.GetColdDataFlowCtrInfo)
 {
-    public int Code => RequestCode.GetColdDataFlowCtrInfo;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => new(request.CreateResponse(ResponseCode.Success, body: limits.ToJson()));
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request) =>
+        request.CreateResponse(ResponseCode.Success, body: limits.ToJson());
 }

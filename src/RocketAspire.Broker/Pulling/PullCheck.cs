@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Filtering;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -10,7 +9,7 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>The checks that a pull passes before a queue is read, in Apache's order and with its codes.</summary>
-public sealed class PullCheck(
+internal sealed class PullCheck(
     TopicConfigTable topics, SubscriptionGroupTable groups, SubscriptionResolver subscriptions, FilterFactory filters,
     LiveOptions liveOptions)
 {

@@ -5,15 +5,14 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Pulling;
 
-/// <summary>Answers the pulls that it has held.</summary>
-public interface IHeldPullOwner
+internal interface IHeldPullOwner
 {
     /// <summary>The pull found a message or its time is over. Called on the thread pool.</summary>
     void AnswerHeld(HeldPull held);
 }
 
 /// <summary>A pull that found nothing and waits for a message.</summary>
-public sealed record HeldPull(
+internal sealed record HeldPull(
     IHeldPullOwner Owner,
     RemotingConnection Connection,
     RemotingCommand Request,
@@ -27,7 +26,7 @@ public sealed record HeldPull(
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/longpolling/PullRequestHoldService.java
 /// </remarks>
-public sealed class PullHoldTable : IAsyncDisposable
+internal sealed class PullHoldTable : IAsyncDisposable
 {
     // How late a held pull may end; Apache checks every 5 s.
     private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(250);
@@ -46,7 +45,6 @@ public sealed class PullHoldTable : IAsyncDisposable
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>False when too many are held already.</summary>
     public bool TryHold(HeldPull pull, int capacity)
     {
         lock (_gate)
@@ -61,7 +59,6 @@ public sealed class PullHoldTable : IAsyncDisposable
         }
     }
 
-    /// <summary>The timestamp at which a pull expires that is held now for the given time.</summary>
     public long ExpiryAfter(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
 
     public bool IsExpired(HeldPull pull) => _time.GetTimestamp() >= pull.ExpiresAt;
@@ -82,7 +79,6 @@ public sealed class PullHoldTable : IAsyncDisposable
     /// <summary>Wakes the pull if it is still held. For a message that arrived between its read and its being held.</summary>
     public void WakeNow(HeldPull pull) => TakeAndWake((pull.Header.Topic, pull.Header.QueueId), held => ReferenceEquals(held, pull));
 
-    /// <summary>Forgets the pulls of a closed connection.</summary>
     public void RemoveConnection(RemotingConnection connection)
     {
         lock (_gate)

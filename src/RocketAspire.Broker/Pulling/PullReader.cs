@@ -3,7 +3,6 @@ using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
@@ -11,7 +10,7 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>What a pull read: the answer's code and header fields, and the messages.</summary>
-public readonly record struct PullAnswer(int Code, string Remark, PullMessageResponseHeader Header, ReadOnlyMemory<byte> Body, int Count)
+internal readonly record struct PullAnswer(int Code, string Remark, PullMessageResponseHeader Header, ReadOnlyMemory<byte> Body, int Count)
 {
     /// <summary>There were messages, and the filter wanted none.</summary>
     public bool NothingMatched { get; init; }

@@ -7,17 +7,12 @@ namespace RocketAspire.Broker.Pulling;
 /// <summary>
 /// REMOVE_COLD_DATA_FLOW_CTR_CONFIG (2002): removes the limit of the group named in the body, so that the default applies.
 /// </summary>
-internal sealed class RemoveColdDataFlowCtrConfigProcessor(ColdReadLimits limits) : IRequestProcessor
+internal sealed class RemoveColdDataFlowCtrConfigProcessor(ColdReadLimits limits)
+    : ImmediateProcessor(RequestCode.RemoveColdDataFlowCtrConfig)
 {
-    public int Code => RequestCode.RemoveColdDataFlowCtrConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         limits.Remove(Encoding.UTF8.GetString(request.Body.Span));
-        return new(request.CreateResponse(ResponseCode.Success));
+        return request.CreateResponse(ResponseCode.Success);
     }
 }

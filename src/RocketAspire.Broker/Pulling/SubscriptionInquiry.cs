@@ -11,7 +11,7 @@ namespace RocketAspire.Broker.Pulling;
 /// pulls until then.
 /// </summary>
 /// <remarks>A client that can't answer waits for its next heartbeat.</remarks>
-public sealed class SubscriptionInquiry(ConsumerGroupTable consumers, TimeProvider time)
+internal sealed class SubscriptionInquiry(ConsumerGroupTable consumers, TimeProvider time)
 {
     // How long an answer is kept. By then the client has sent a heartbeat, or after a failure its next pull.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(60);

@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Filtering;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -9,7 +8,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>Finds a pull's subscription: in the request, in its group's heartbeats, or in the client's answer to an inquiry.</summary>
-public sealed class SubscriptionResolver(ConsumerGroupTable consumers, SubscriptionInquiry inquiry, FilterFactory filters)
+internal sealed class SubscriptionResolver(ConsumerGroupTable consumers, SubscriptionInquiry inquiry, FilterFactory filters)
 {
     public Refusal? Resolve(
         RemotingConnection connection,

@@ -7,24 +7,19 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>UPDATE_COLD_DATA_FLOW_CTR_CONFIG (2001): limits for single groups, a line each: group=bytes.</summary>
-internal sealed class UpdateColdDataFlowCtrConfigProcessor(ColdReadLimits limits) : IRequestProcessor
+internal sealed class UpdateColdDataFlowCtrConfigProcessor(ColdReadLimits limits)
+    : ImmediateProcessor(RequestCode.UpdateColdDataFlowCtrConfig)
 {
-    public int Code => RequestCode.UpdateColdDataFlowCtrConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         foreach (var line in PropertiesFile.Parse(Encoding.UTF8.GetString(request.Body.Span)).Lines)
         {
             if (!long.TryParse(line.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var threshold))
-                return new(request.CreateResponse(ResponseCode.SystemError, $"{line.Key}: {line.Value} is no number of bytes"));
+                return request.CreateResponse(ResponseCode.SystemError, $"{line.Key}: {line.Value} is no number of bytes");
 
             limits.Set(line.Key, threshold);
         }
 
-        return new(request.CreateResponse(ResponseCode.Success));
+        return request.CreateResponse(ResponseCode.Success);
     }
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using RocketAspire.Broker.Clients;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;

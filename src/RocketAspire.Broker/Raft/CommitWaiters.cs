@@ -17,7 +17,6 @@ internal sealed class CommitWaiters : IDisposable
 
     public CommitWaiters(TimeSpan timeout, TimeProvider time) => _writes = new(_lock, () => timeout, ReplicationAck.NoMajority, time);
 
-    /// <summary>This node leads the term from now on.</summary>
     public void Open(int term)
     {
         lock (_lock) _term = term;

@@ -24,7 +24,6 @@ internal sealed class CommittedLog(MessageStore store, long fileSize)
     public byte[]? Sum(long from, long to) => Read(from, to) is { } bytes ? XxHash128.Hash(bytes) : null;
 
     /// <summary>The record that begins there, if it is sound; of a blank one its first bytes.</summary>
-    /// <param name="at">Where one begins.</param>
     /// <param name="size">How much of the log it takes.</param>
     public byte[]? Record(long at, out long size)
     {
@@ -49,10 +48,8 @@ internal sealed class CommittedLog(MessageStore store, long fileSize)
         };
     }
 
-    /// <summary>The start of the file that the place is in.</summary>
     public long StartOfFile(long at) => at - (at % fileSize);
 
-    /// <summary>The end of the file that the place is in.</summary>
     public long EndOfFile(long at) => at + Room(at);
 
     // Size and magic.

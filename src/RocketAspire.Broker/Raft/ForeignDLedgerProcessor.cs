@@ -5,7 +5,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Raft;
 
 /// <summary>Refuses Apache DLedger's requests (50000 to 50002, 51001 to 51005), and reports their sender.</summary>
-internal sealed class ForeignDLedgerProcessor(int code, Action<string> met) : IRequestProcessor
+internal sealed class ForeignDLedgerProcessor(int code, Action<string> met) : ImmediateProcessor(code)
 {
     /// <summary>
     /// Source:
@@ -13,20 +13,12 @@ internal sealed class ForeignDLedgerProcessor(int code, Action<string> met) : IR
     /// </summary>
     public static readonly IReadOnlyList<int> Codes = [50000, 50001, 50002, 51001, 51002, 51003, 51004, 51005];
 
-    public int Code => code;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         met(SenderOf(request) ?? connection.RemoteEndPoint.Address.ToString());
-        return new(
-            request.CreateResponse(
-                ResponseCode.RequestCodeNotSupported,
-                "this is a RocketAspire node, not an Apache DLedger one: nodes of both kinds can't form one group"
-            )
+        return request.CreateResponse(
+            ResponseCode.RequestCodeNotSupported,
+            "this is a RocketAspire node, not an Apache DLedger one: nodes of both kinds can't form one group"
         );
     }
 

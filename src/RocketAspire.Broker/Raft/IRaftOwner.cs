@@ -27,13 +27,12 @@ internal interface IRaftOwner
     void OnStopped(string reason);
 }
 
-/// <summary>A node's status in its group.</summary>
 /// <param name="Term">Highest term seen.</param>
 /// <param name="LeaderId">Null when none is known.</param>
 /// <param name="Commit">Committed bytes, as of the last change of the other members.</param>
 /// <param name="Member">Whether the node's votes and acknowledgements count.</param>
 /// <param name="Reason">Why there is no leader, as a message for users; otherwise empty.</param>
-public sealed record RaftStatus(RaftRole Role, int Term, string? LeaderId, long Commit, MemberState Member, string Reason);
+internal sealed record RaftStatus(RaftRole Role, int Term, string? LeaderId, long Commit, MemberState Member, string Reason);
 
 /// <summary>The tables beside the log: changed by the leader of a term, and carried by a base to a node that is too far behind.</summary>
 internal interface IRaftTables

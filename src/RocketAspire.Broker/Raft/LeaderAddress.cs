@@ -58,7 +58,6 @@ internal sealed class LeaderAddress : IAsyncDisposable
         }
     }
 
-    /// <summary>This node serves as leader of that term.</summary>
     public void Open(int term)
     {
         lock (_gate)

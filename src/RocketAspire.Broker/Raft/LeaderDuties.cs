@@ -22,7 +22,6 @@ internal sealed class LeaderDuties : IGroupRole, IAsyncDisposable
     private long _locksFrom;
 
     /// <param name="raft">This node's part in its group, not started yet.</param>
-    /// <param name="ownAddress">ip:port of this node.</param>
     /// <param name="shared">The address that only the group's leader listens on; null when the group has none.</param>
     public LeaderDuties(
         RaftReplication raft, RaftGroupOptions options, string ownAddress, LeaderAddress? shared, MessageStore store, TimeProvider time)

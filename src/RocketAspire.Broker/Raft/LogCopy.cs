@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.Raft;
 
-/// <summary>One node's copy of the log, as its leader sees it.</summary>
 /// <param name="Id">The node's <c>dLegerSelfId</c>.</param>
 /// <param name="IsAlive">Whether it was heard a moment ago.</param>
 /// <param name="IsInSync">Whether it counts for a majority and follows closely.</param>

@@ -7,7 +7,6 @@ namespace RocketAspire.Broker.Raft;
 
 /// <summary>Repairs committed bytes that this node's disk has damaged, from its peers' copies.</summary>
 /// <remarks>With a single reachable peer, it takes that peer's bytes only when they turn a damaged record into a valid one.</remarks>
-/// <param name="peers">The ids of the others.</param>
 /// <param name="ask">Asks one of them; null when there is no answer.</param>
 internal sealed class LogMender(
     CommittedLog log,
@@ -19,7 +18,6 @@ internal sealed class LogMender(
 {
     private readonly SemaphoreSlim _one = new(1);
 
-    /// <summary>How two logs compare.</summary>
     internal enum Comparison
     {
         Same,

@@ -7,7 +7,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Raft;
 
-/// <summary>Takes what the transport hears of this node's peers.</summary>
 internal interface IPeerInbox
 {
     /// <summary>A peer's message, whole but not yet looked into. Called on a connection's reading thread.</summary>
@@ -39,9 +38,7 @@ internal sealed class PeerTransport : IAsyncDisposable
     private RemotingServer? _server;
     private long _lastId;
 
-    /// <param name="listen">Where to take messages.</param>
     /// <param name="processors">Further requests that peers may send.</param>
-    /// <param name="network">What the connections pass through.</param>
     public PeerTransport(
         RaftGroupOptions options, IPEndPoint listen, IReadOnlyList<IRequestProcessor> processors, IPeerNetwork network, TimeProvider time,
         ILoggerFactory loggerFactory)

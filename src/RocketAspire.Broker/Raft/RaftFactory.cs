@@ -11,7 +11,6 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Raft;
 
-/// <summary>Builds the replication of a broker in a DLedger group.</summary>
 internal static class RaftFactory
 {
     /// <exception cref="StoreException">The store holds a log of no DLedger group; one line.</exception>

@@ -3,7 +3,6 @@ using RocketAspire.Raft;
 
 namespace RocketAspire.Broker.Raft;
 
-/// <summary>The log messages of a DLedger node.</summary>
 internal static partial class RaftLog
 {
     [LoggerMessage(

@@ -33,7 +33,6 @@ internal sealed class RaftOutputs(
     /// <summary>The failure of the write that the loop is retrying; null while the loop runs.</summary>
     public IOException? BlockingFailure => _blockingFailure;
 
-    /// <summary>Carries out all pending outputs of the core.</summary>
     /// <exception cref="RaftStoppedException">This node must not take part any more.</exception>
     public void CarryOut(long nowMs)
     {

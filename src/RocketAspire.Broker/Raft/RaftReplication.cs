@@ -85,7 +85,6 @@ internal sealed class RaftReplication : IReplication, IReplicatedWrites, IRaftOw
 
     public IOException? BlockingFailure => _node.BlockingFailure;
 
-    /// <summary>This node's status in its group.</summary>
     public RaftStatus Status => _node.Status;
 
     /// <summary>The term that it serves as leader; 0 when it doesn't.</summary>

@@ -37,11 +37,9 @@ internal sealed class RaftStateFile(string directory, IStorageDevice device)
         json.Property("hasLog", state.HasLog);
         if (state.Group is { } group)
         {
-            json.Key("group");
-            json.StartObject();
+            json.StartObject("group");
             json.Property("number", group.Number);
-            json.Key("incarnations");
-            json.StartObject();
+            json.StartObject("incarnations");
             foreach (var (id, incarnation) in group.Incarnations) json.Property(id, incarnation);
             json.EndObject();
             json.EndObject();

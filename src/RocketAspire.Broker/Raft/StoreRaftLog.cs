@@ -91,7 +91,6 @@ internal sealed class StoreRaftLog(MessageStore store, bool syncFlush, Action<lo
     }
 
     /// <summary>Bytes of the whole, sound records at the beginning.</summary>
-    /// <param name="from">Where the bytes stand in the log.</param>
     /// <param name="limit">No record crosses it.</param>
     /// <param name="nextSize">Of the record behind them, of which the bytes hold only the beginning; else 0.</param>
     private int SoundRecords(long from, ReadOnlySpan<byte> bytes, long limit, out int nextSize)

@@ -1,5 +1,4 @@
 using System.Text;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -8,7 +7,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Reconfiguration;
 
-/// <summary>GET_BROKER_CONFIG (26): all settings in force, as properties.</summary>
 internal sealed class GetBrokerConfigProcessor(LiveOptions liveOptions, TimeProvider time) : ImmediateProcessor(RequestCode.GetBrokerConfig)
 {
     private readonly long _startedAt = time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -4,7 +4,6 @@ using RocketAspire.Broker.Roles;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Registration;
@@ -183,7 +182,6 @@ internal sealed class NameServerRegistration : IAsyncDisposable
         }
     }
 
-    /// <summary>The registration state at one name server.</summary>
     private sealed class Member(string address)
     {
         private readonly Lock _gate = new();
@@ -199,7 +197,6 @@ internal sealed class NameServerRegistration : IAsyncDisposable
         /// <summary>The identity registered there; null before the first registration. Only the loop writes it.</summary>
         public Registrant? Known { get; private set; }
 
-        /// <summary>The last registration went well.</summary>
         public bool IsReachable { get; private set; }
 
         public Task Arm()

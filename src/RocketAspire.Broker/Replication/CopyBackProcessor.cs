@@ -6,15 +6,11 @@ namespace RocketAspire.Broker.Replication;
 
 /// <summary>
 /// 7303: a slave sends back what its master lost. Fields: <c>brokerId</c>, <c>crc</c> of the body, and either
-/// <c>tables</c> (the body is a <see cref="TableBundle"/>) or <c>offset</c> and <c>to</c> (the body is log from offset on).
-/// The answer's <c>nextOffset</c> is where the next piece has to begin. A bundle that no frame holds comes in pieces with the fields
-/// <c>tablesLength</c> and <c>from</c>.
+/// <c>tablesLength</c> and <c>from</c> (the body is a piece of a <see cref="TableBundle"/>) or <c>offset</c> and <c>to</c> (the body is log
+/// from offset on). The answer's <c>nextOffset</c> is where the next piece of log has to begin.
 /// </summary>
 internal sealed class CopyBackProcessor(MasterCatchUp master) : IRequestProcessor
 {
-    // Earlier versions take no pieces, so a bundle stays whole as long as a frame holds it and the header.
-    private const int MaxWholeBundleBytes = (16 * 1024 * 1024) - 4096;
-
     public int Code => RequestCode.ReplicationCopyBack;
 
     /// <summary>One piece of log.</summary>
@@ -28,13 +24,6 @@ internal sealed class CopyBackProcessor(MasterCatchUp master) : IRequestProcesso
 
     public static IEnumerable<RemotingCommand> CreateTablesRequests(long slaveId, ReadOnlyMemory<byte> bundle)
     {
-        if (bundle.Length <= MaxWholeBundleBytes)
-        {
-            var request = CreateRequest(slaveId, bundle);
-            request.ExtFields.Add("tables", true);
-            yield return request;
-            yield break;
-        }
         for (var from = 0; from < bundle.Length; from += TablePieces.PieceBytes)
         {
             var request = CreateRequest(slaveId, TablePieces.Cut(bundle, from));
@@ -56,11 +45,6 @@ internal sealed class CopyBackProcessor(MasterCatchUp master) : IRequestProcesso
             var slaveId = HandshakeRequest.ParseLong(fields, "brokerId");
             if (HandshakeRequest.ParseLong(fields, "crc") != Crc32.HashToUInt32(request.Body.Span))
                 return request.CreateResponse(ResponseCode.SystemError, "copy back: the body doesn't fit its checksum");
-            if (fields.GetBoolean("tables", false))
-            {
-                await master.OnTablesBackAsync(slaveId, TableBundle.Decode(request.Body), cancellationToken).ConfigureAwait(false);
-                return request.CreateResponse(ResponseCode.Success);
-            }
             if (fields["tablesLength"] is not null)
             {
                 var (length, from) = (HandshakeRequest.ParseLong(fields, "tablesLength"), HandshakeRequest.ParseLong(fields, "from"));

@@ -27,7 +27,6 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
 
     public long AckedOffset { get; private set; }
 
-    /// <summary>Where the next transfer begins.</summary>
     public long SentTo => Volatile.Read(ref _next);
 
     public ByteRate Rate { get; } = new(time);

@@ -23,10 +23,8 @@ internal sealed class HaReceiver(Stream stream, MessageStore store, ReplicationO
     /// <summary>The highest offset reported to the master. Bytes before it count as confirmed.</summary>
     public long AckedOffset => Volatile.Read(ref _acked);
 
-    /// <summary>The timestamp of the last read from the master.</summary>
     public long LastRead => Volatile.Read(ref _lastRead);
 
-    /// <summary>The timestamp of the last report to the master.</summary>
     public long LastReport => Volatile.Read(ref _lastReport);
 
     public ByteRate Rate { get; } = new(time);

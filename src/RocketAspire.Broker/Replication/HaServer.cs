@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
@@ -68,7 +67,6 @@ internal sealed class HaServer(
 
     public void Accept() => _accepting.AddRange(_listeners.Select(listener => Task.Run(() => AcceptAsync(listener))));
 
-    /// <summary>The slaves that are connected now.</summary>
     public IReadOnlyList<HaConnectionInfo> Status()
     {
         lock (_lock)
@@ -258,7 +256,6 @@ internal sealed class HaServer(
     private readonly record struct Greeting(long Id, long From, long Acked);
 }
 
-/// <summary>How the HA port reports to its master.</summary>
 internal interface IHaServerOwner
 {
     /// <summary>Whether the master accepts writes, and so no longer waits for slaves.</summary>

@@ -15,7 +15,7 @@ namespace RocketAspire.Broker.Replication;
 /// Sources: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/ha/HAConnection.java
 /// and https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/ha/DefaultHAConnection.java
 /// </remarks>
-public static class HaWire
+internal static class HaWire
 {
     public const int ReportSize = 8;
 

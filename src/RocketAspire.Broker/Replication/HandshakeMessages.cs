@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Replication;
 /// Fields are texts in the request's header. The epoch list is the body, one <c>term:startOffset</c> after another with
 /// commas between, since it may be long. A checksum is <c>offset:from:crc</c>, over the log's bytes from one to the other.
 /// </remarks>
-public sealed record HandshakeRequest(
+internal sealed record HandshakeRequest(
     string ClusterName, string BrokerName, long BrokerId, LogSummary Log, long LogFileSizeBytes,
     IReadOnlyDictionary<long, LogChecksum> Checksums)
 {
@@ -20,8 +20,7 @@ public sealed record HandshakeRequest(
     private const string WindowField = "window";
 
     /// <summary>
-    /// The bytes behind some of the checksums, by their offsets; each is a field <c>window</c> and the offset, in Base64. Older nodes
-    /// neither send nor read them.
+    /// The bytes behind some of the checksums, by their offsets; each is a field <c>window</c> and the offset, in Base64.
     /// </summary>
     public IReadOnlyDictionary<long, byte[]> Windows { get; init; } = new Dictionary<long, byte[]>();
 
@@ -103,13 +102,11 @@ public sealed record HandshakeRequest(
             : throw new FormatException($"field {name} isn't a number");
 }
 
-/// <summary>The master's answer: what the slave does next.</summary>
-/// <param name="Action">See <see cref="ReplicationAction"/>.</param>
 /// <param name="Ticket">With <see cref="ReplicationAction.StreamFrom"/>: the negative first report on the HA socket.</param>
 /// <param name="HaPort">The master's HA port; 0 when it didn't say.</param>
 /// <param name="Floor">With <see cref="ReplicationAction.AskChecksum"/>: the master has nothing older to compare.</param>
 /// <param name="WantsTables">With a copy back: the master has lost its topics, groups and offsets as well.</param>
-public sealed record HandshakeAnswer(ReplicationAction Action, long Ticket = 0, int HaPort = 0, bool WantsTables = false, long Floor = 0)
+internal sealed record HandshakeAnswer(ReplicationAction Action, long Ticket = 0, int HaPort = 0, bool WantsTables = false, long Floor = 0)
 {
     public RemotingCommand ToCommand(RemotingCommand request)
     {

@@ -3,7 +3,7 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>What writers need from replication: whether this node accepts writes, and when enough replicas hold them.</summary>
-public interface IReplicatedWrites
+internal interface IReplicatedWrites
 {
     /// <summary>
     /// Whether an acknowledgement includes the disks of a majority, so that writers need not wait for this node's own flush.

@@ -1,10 +1,8 @@
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Replication;
 
-/// <summary>What a node does in its group.</summary>
-public enum ReplicationRole
+internal enum ReplicationRole
 {
     /// <summary>Takes part in no replication: no slave connects, and writers wait for none.</summary>
     Standalone,
@@ -22,8 +20,7 @@ public enum ReplicationRole
     Follower,
 }
 
-/// <summary>How waiting for a slave ended.</summary>
-public enum ReplicationAck
+internal enum ReplicationAck
 {
     /// <summary>As many slaves as asked for hold the bytes (or none was asked for).</summary>
     Ok,
@@ -42,7 +39,7 @@ public enum ReplicationAck
 }
 
 /// <summary>A node's replication, in a master/slave group or a DLedger group.</summary>
-public interface IReplication : IAsyncDisposable
+internal interface IReplication : IAsyncDisposable
 {
     ReplicationRole Role { get; }
 
@@ -55,7 +52,7 @@ public interface IReplication : IAsyncDisposable
 }
 
 /// <summary>Replication between a master and its slaves, which find each other through the name server.</summary>
-public interface IMasterSlaveReplication : IReplication
+internal interface IMasterSlaveReplication : IReplication
 {
     /// <summary>The <c>ip:port</c> at which slaves connect for the log. Null on a slave.</summary>
     string? HaServerAddress { get; }
@@ -63,7 +60,6 @@ public interface IMasterSlaveReplication : IReplication
     /// <summary>True while a slave knows no master, so that it registers again soon.</summary>
     bool WantsMaster { get; }
 
-    /// <summary>The processors of the requests between master and slave.</summary>
     IReadOnlyList<IRequestProcessor> Processors { get; }
 
     HaRuntimeInfo HaStatus();

@@ -6,7 +6,7 @@ namespace RocketAspire.Broker.Replication;
 /// <summary>A checksum over the log's bytes before an offset.</summary>
 /// <param name="From">First byte that it covers; later than usual where a log begins later.</param>
 /// <param name="Crc">CRC-32.</param>
-public readonly record struct LogChecksum(long From, uint Crc)
+internal readonly record struct LogChecksum(long From, uint Crc)
 {
     /// <summary>Bytes that are compared where both logs have them.</summary>
     public const int Bytes = 64 * 1024;

@@ -1,12 +1,10 @@
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>What is known of two logs' last records before an offset.</summary>
-public enum Agreement
+internal enum Agreement
 {
-    /// <summary>They have not been compared yet.</summary>
     Unknown,
 
-    /// <summary>The checksums are equal.</summary>
     Same,
 
     /// <summary>The checksums differ, or the offset is no record boundary in one of the logs.</summary>
@@ -14,11 +12,10 @@ public enum Agreement
 }
 
 /// <summary>Up to where two logs are the same.</summary>
-/// <param name="Kind">Whether the point is known.</param>
 /// <param name="Offset">The common end, or where a checksum is needed to tell.</param>
-public readonly record struct CommonPoint(CommonPointKind Kind, long Offset);
+internal readonly record struct CommonPoint(CommonPointKind Kind, long Offset);
 
-public enum CommonPointKind
+internal enum CommonPointKind
 {
     /// <summary>Both logs are equal below the offset, and one ends there or they differ from there on.</summary>
     At,
@@ -35,7 +32,7 @@ public enum CommonPointKind
 /// the point is an epoch's start or the shorter log's end. Checksums cover what epochs can't: a wiped master that counts from one again,
 /// and logs of Apache's broker, which have no markers.
 /// </summary>
-public static class LogComparison
+internal static class LogComparison
 {
     public static CommonPoint Find(LogSummary one, LogSummary other, Func<long, Agreement> agreement)
     {

@@ -12,7 +12,7 @@ namespace RocketAspire.Broker.Replication;
 /// On a slave: an upper bound of what it has acknowledged, which producers may regard as replicated. Ignored for a master, whose whole log
 /// counts.
 /// </param>
-public sealed record LogSummary(IReadOnlyList<TermEntry> Epochs, long MinOffset, long MaxOffset, long ConfirmedOffset)
+internal sealed record LogSummary(IReadOnlyList<TermEntry> Epochs, long MinOffset, long MaxOffset, long ConfirmedOffset)
 {
     public static readonly LogSummary Empty = new([], 0, 0, 0);
 

@@ -148,17 +148,7 @@ internal sealed class MasterCatchUp(
         return store.RawEndOffset;
     }
 
-    /// <summary>The slave's tables, for a master that lost its own with its log.</summary>
-    /// <exception cref="InvalidOperationException">This slave isn't the one that is copied from.</exception>
-    /// <exception cref="FormatException">A table can't be read.</exception>
-    public async Task OnTablesBackAsync(long slaveId, IReadOnlyList<TableCopy> copies, CancellationToken cancellationToken)
-    {
-        using var turn = await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
-        RequireCopyingFrom(slaveId);
-        ReplaceTables(slaveId, copies);
-    }
-
-    /// <summary>A piece of the slave's tables; the last one replaces this master's.</summary>
+    /// <summary>A piece of the slave's tables, for a master that lost its own with its log. The last piece replaces them.</summary>
     /// <exception cref="InvalidOperationException">This slave isn't the one that is copied from.</exception>
     /// <exception cref="FormatException">The piece isn't the next one, or a table can't be read.</exception>
     public async Task OnTablesPieceBackAsync(

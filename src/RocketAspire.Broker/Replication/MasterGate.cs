@@ -1,6 +1,6 @@
 namespace RocketAspire.Broker.Replication;
 
-public enum GateState
+internal enum GateState
 {
     /// <summary>The master may lack confirmed bytes and hasn't heard enough slaves to know.</summary>
     Closed,
@@ -17,7 +17,7 @@ public enum GateState
 /// confirmed a byte. The gate therefore waits until the unheard slaves are too few for a quorum, then copies from the slave with the
 /// longest log. It does no I/O and reads no clock.
 /// </summary>
-public sealed class MasterGate
+internal sealed class MasterGate
 {
     private const string WhyItWaits =
         "this master may lack messages that a slave confirmed (allowUncleanMaster=true would go on without them)";
@@ -31,7 +31,6 @@ public sealed class MasterGate
 
     /// <param name="state">Where it starts: <see cref="GateState.Open"/> for a master that can't have lost anything.</param>
     /// <param name="slavesExpected">All slaves of the group; at least one is assumed.</param>
-    /// <param name="slavesToHear">See <see cref="SlavesToHear"/>.</param>
     /// <param name="forgetAfter">A slave that is silent for this long counts as unheard.</param>
     public MasterGate(GateState state, int slavesExpected, int slavesToHear, TimeSpan forgetAfter)
     {
@@ -51,7 +50,6 @@ public sealed class MasterGate
     public long? CopyingFrom { get; private set; }
 
     /// <summary>How many slaves have to be heard so that none of the others can hold a confirmed byte alone.</summary>
-    /// <param name="slavesExpected">All slaves of the group.</param>
     /// <param name="acksNeeded">
     /// How many slaves confirm a byte before the producer is answered. With 0 nothing was promised, so any one slave's copy is enough.
     /// </param>

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
@@ -54,7 +53,7 @@ internal sealed class MasterReplication : IMasterSlaveReplication, IReplicatedWr
         [
             new HandshakeProcessor(_catchUp),
             new CopyBackProcessor(_catchUp),
-            new TableWatchProcessor(_watch, () => _catchUp.IsOpen, time, returned),
+            new TableWatchProcessor(_watch, store, () => _catchUp.IsOpen, time, returned),
         ];
     }
 

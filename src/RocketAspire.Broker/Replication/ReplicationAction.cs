@@ -1,7 +1,7 @@
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>What has to happen next between a master and one slave.</summary>
-public abstract record ReplicationAction
+internal abstract record ReplicationAction
 {
     private ReplicationAction()
     {

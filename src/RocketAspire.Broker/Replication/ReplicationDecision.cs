@@ -4,7 +4,7 @@ namespace RocketAspire.Broker.Replication;
 /// Decides how a master and one slave reconcile their logs. It uses no socket, disk or clock, so tests can try every order of wipe, power
 /// loss and return. It never deletes a byte that a slave has confirmed.
 /// </summary>
-public static class ReplicationDecision
+internal static class ReplicationDecision
 {
     /// <param name="masterIsOpen">
     /// The master takes writes. While it doesn't, it may have lost bytes, and what the slave has more is copied back.

@@ -6,10 +6,8 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Replication;
 
-/// <summary>Builds the replication of a master or a slave.</summary>
-public static class ReplicationFactory
+internal static class ReplicationFactory
 {
-    /// <param name="options">Role, settings and times.</param>
     /// <param name="store">Opened and recovered.</param>
     /// <param name="tables">What slaves copy beside the log.</param>
     /// <param name="client">For a slave to reach its master.</param>

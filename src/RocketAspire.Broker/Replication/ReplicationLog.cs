@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Broker.Replication;
 
-/// <summary>The log messages of replication, kept apart from the broker's <c>Log</c> for readability.</summary>
 internal static partial class ReplicationLog
 {
     [LoggerMessage(300, LogLevel.Information, "slaves connect to {Address} for the log")]

@@ -8,7 +8,7 @@ namespace RocketAspire.Broker.Replication;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/config/MessageStoreConfig.java
 /// </remarks>
-public sealed record ReplicationOptions
+internal sealed record ReplicationOptions
 {
     public ReplicationRole Role { get; init; }
 
@@ -54,7 +54,6 @@ public sealed record ReplicationOptions
     /// <summary>The store is flushed before answers (SYNC_FLUSH): a slave acknowledges what it fsynced.</summary>
     public bool SyncFlush { get; init; }
 
-    /// <summary>How long an answer waits for a connected slave.</summary>
     public TimeSpan SlaveTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>A slave that is further behind isn't waited for. Bytes.</summary>
@@ -102,7 +101,6 @@ public sealed record ReplicationOptions
     /// <remarks>The argument has the ends of expired queues that a slave has sent back, if it has.</remarks>
     internal Func<byte[]?, Task<string?>> PrepareWrites { get; init; } = static _ => Task.FromResult<string?>(null);
 
-    /// <summary>What HA connections pass through.</summary>
     public IPeerNetwork Network { get; init; } = PeerNetwork.Direct;
 
     /// <summary>Slaves whose acknowledgement an answer waits for.</summary>

@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -7,7 +6,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
 
-/// <summary>A broker's settings as replication needs them.</summary>
 internal static class ReplicationSettings
 {
     // A restarted master asks before it opens, and a name server that isn't up yet must not delay it for long.

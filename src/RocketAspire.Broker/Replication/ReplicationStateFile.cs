@@ -6,8 +6,7 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Replication;
 
-/// <summary>What a node has to remember of its replication over a restart.</summary>
-public sealed record ReplicationState
+internal sealed record ReplicationState
 {
     /// <summary>
     /// A slave's: it may have acknowledged more than <see cref="ConfirmedOffset"/>. Set (and synced) before the first
@@ -78,7 +77,7 @@ public sealed record ReplicationState
 }
 
 /// <summary>Keeps <see cref="ReplicationState"/> in <c>config/replication.json</c>. A change is on the device when it returns.</summary>
-public sealed class ReplicationStateFile(StateFile file) : IDisposable
+internal sealed class ReplicationStateFile(StateFile file) : IDisposable
 {
     private readonly SemaphoreSlim _writing = new(1, 1);
 

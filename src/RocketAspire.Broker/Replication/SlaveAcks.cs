@@ -4,7 +4,7 @@ namespace RocketAspire.Broker.Replication;
 /// What each connected slave has acknowledged, and the writers that wait for it. An acknowledgement completes every
 /// writer below it in one pass. One lock; nothing is awaited under it.
 /// </summary>
-public sealed class SlaveAcks : IDisposable
+internal sealed class SlaveAcks : IDisposable
 {
     private readonly int _acksNeeded;
     private readonly long _fallbehindMaxBytes;

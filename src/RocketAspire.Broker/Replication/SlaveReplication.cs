@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
@@ -43,7 +42,7 @@ internal sealed class SlaveSession(
 
     // Where the master's log begins, as far as it said so: a checksum covers nothing older.
     private long _floor;
-    private readonly TableFollower _tableFollower = new(tables, client, options.MetadataPollInterval, time, logger);
+    private readonly TableFollower _tableFollower = new(tables, store, client, options.MetadataPollInterval, time, logger);
     private readonly SlaveCommits _commits = new(tables, store);
     private string? _lastWords;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>Tickets that let a slave open the HA socket with its id and offset. Each is valid once, for a few seconds.</summary>
-public sealed class SlaveTickets(TimeProvider time)
+internal sealed class SlaveTickets(TimeProvider time)
 {
     private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(10);
 

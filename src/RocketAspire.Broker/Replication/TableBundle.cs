@@ -8,12 +8,12 @@ namespace RocketAspire.Broker.Replication;
 /// <code>{ int64 version | int32 nameLength | name | int32 contentLength | content }*</code>
 /// The version counts the sender's changes since it started; it lets a slave ask only for what is new.
 /// </summary>
-public static class TableBundle
+internal static class TableBundle
 {
     /// <summary>The name of content that is a <see cref="Tables.TableDelta"/>, which names its table itself.</summary>
     internal const string Changes = "changes";
 
-    /// <summary>The name of the ends of expired queues, which a slave sends back with its log. Older masters ignore it.</summary>
+    /// <summary>The name of the ends of expired queues, which a slave sends back with its log.</summary>
     internal const string QueueEnds = "queueEnds";
 
     private const int MaxNameBytes = 256;
@@ -66,4 +66,4 @@ public static class TableBundle
 }
 
 /// <summary>One table as it was at a version of its sender.</summary>
-public readonly record struct TableCopy(string Name, long Version, ReadOnlyMemory<byte> Content);
+internal readonly record struct TableCopy(string Name, long Version, ReadOnlyMemory<byte> Content);

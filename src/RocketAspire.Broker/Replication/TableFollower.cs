@@ -3,6 +3,7 @@ using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
 
@@ -15,7 +16,8 @@ namespace RocketAspire.Broker.Replication;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/slave/SlaveSynchronize.java
 /// </remarks>
 internal sealed class TableFollower(
-    IReadOnlyList<IReplicatedTable> tables, RemotingClient client, TimeSpan pollInterval, TimeProvider time, ILogger logger)
+    IReadOnlyList<IReplicatedTable> tables, MessageStore store, RemotingClient client, TimeSpan pollInterval, TimeProvider time,
+    ILogger logger)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(20);
@@ -24,16 +26,26 @@ internal sealed class TableFollower(
     // A master whose offsets change all the time is asked no more often than this.
     private static readonly TimeSpan LeastPause = TimeSpan.FromMilliseconds(10);
 
+    private static readonly TimeSpan ReleaseInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly Dictionary<string, HeldProgress> _held = tables.OfType<ILoggedTable>()
+        .Where(static table => table is ConsumerOffsetTable or DelayOffsetTable)
+        .ToDictionary(static table => table.FileName, static table => new HeldProgress(table));
+
     private readonly Dictionary<string, long> _versions = [];
     private string? _instance;
     private string? _lastFailure;
     private bool _missesOffsets;
+
+    // A new slave has no older progress to keep. Without any, its groups would read all messages again.
+    private bool _isNew = store.MaxPhysicalOffset == 0;
 
     /// <summary>Follows until cancelled; a failure is logged once and tried again.</summary>
     public async Task RunAsync(string masterAddress, bool plain, SlaveCommits commits, CancellationToken cancellationToken)
     {
         // Consumers may have changed this slave's tables while the master was away, so each session begins with whole ones.
         _versions.Clear();
+        ForgetHeld();
         while (!cancellationToken.IsCancellationRequested)
         {
             var pause = plain ? pollInterval : LeastPause;
@@ -58,7 +70,37 @@ internal sealed class TableFollower(
 
     private async Task WatchAsync(string masterAddress, SlaveCommits commits, CancellationToken cancellationToken)
     {
-        var fields = new ExtFields { { "instance", _instance }, { "changes", true } };
+        var instance = _instance;
+        var asking = AskAsync(masterAddress, commits, cancellationToken);
+        // The master answers only when a table changes, and the log catches up meanwhile.
+        while (!asking.IsCompleted && _held.Values.Any(static held => !held.IsEmpty))
+        {
+            await Task.WhenAny(asking, Task.Delay(ReleaseInterval, time, cancellationToken)).ConfigureAwait(false);
+            if (cancellationToken.IsCancellationRequested) break;
+            ReleaseHeld(store.MaxPhysicalOffset);
+        }
+
+        var (updates, logEnd) = await asking.ConfigureAwait(false);
+        if (_instance != instance) ForgetHeld();
+        var ownLogEnd = store.MaxPhysicalOffset;
+        ReleaseHeld(ownLogEnd);
+        foreach (var update in updates) Take(update, ownLogEnd < logEnd ? logEnd : null);
+    }
+
+    private void ForgetHeld()
+    {
+        foreach (var held in _held.Values) held.Clear();
+    }
+
+    private void ReleaseHeld(long logEnd)
+    {
+        foreach (var held in _held.Values) held.Release(logEnd);
+    }
+
+    private async Task<(List<Update> Updates, long LogEnd)> AskAsync(
+        string masterAddress, SlaveCommits commits, CancellationToken cancellationToken)
+    {
+        var fields = new ExtFields { { "instance", _instance } };
         foreach (var (name, version) in _versions) fields.Add(name, version);
         var (body, forget) = commits.Offer(fields);
         var request = RemotingCommand.CreateRequest(RequestCode.ReplicationMetadataPush, fields, body);
@@ -78,7 +120,8 @@ internal sealed class TableFollower(
         var bundle = answer.ExtFields["transfer"] is null
             ? answer.Body
             : await FetchRestAsync(masterAddress, answer, cancellationToken).ConfigureAwait(false);
-        foreach (var copy in TableBundle.Decode(bundle)) Take(copy);
+        var updates = TableBundle.Decode(bundle).Select(Read).OfType<Update>().ToList();
+        return (updates, HandshakeRequest.ParseLong(answer.ExtFields, TableWatchProcessor.LogEnd));
     }
 
     private async Task<ReadOnlyMemory<byte>> FetchRestAsync(
@@ -97,17 +140,35 @@ internal sealed class TableFollower(
         return pieces.Join();
     }
 
-    private void Take(TableCopy copy)
+    /// <summary>Null for a table that this slave doesn't have.</summary>
+    private Update? Read(TableCopy copy)
     {
-        if (copy.Name != TableBundle.Changes)
+        var delta = copy.Name == TableBundle.Changes ? TableDeltaCodec.Decode(copy.Content.Span) : null;
+        var name = delta?.Table ?? copy.Name;
+        return tables.FirstOrDefault(table => table.FileName == name) is { } found ? new(found, copy, delta) : null;
+    }
+
+    /// <param name="missingLogEnd">The end of the master's log; null when this log has reached it.</param>
+    private void Take(Update update, long? missingLogEnd)
+    {
+        var (table, copy, delta) = update;
+        var isFirstOfNewSlave = _isNew && table is ConsumerOffsetTable;
+        if (isFirstOfNewSlave) _isNew = false;
+        if (missingLogEnd is { } logEnd && !isFirstOfNewSlave && _held.TryGetValue(table.FileName, out var held))
         {
-            tables.FirstOrDefault(table => table.FileName == copy.Name)?.ReplaceFromJson(copy.Content.Span);
-            _versions[copy.Name] = copy.Version;
-            return;
+            if (delta is null) held.AddWholeTable(copy.Content.Span, logEnd);
+            else held.Add(delta.Entries, logEnd);
         }
-        var delta = TableDeltaCodec.Decode(copy.Content.Span);
-        tables.OfType<ILoggedTable>().FirstOrDefault(table => table.FileName == delta.Table)?.Apply(delta);
-        _versions[delta.Table] = copy.Version;
+        else if (delta is null)
+        {
+            table.ReplaceFromJson(copy.Content.Span);
+        }
+        else
+        {
+            (table as ILoggedTable)?.Apply(delta);
+        }
+
+        _versions[table.FileName] = copy.Version;
     }
 
     private async Task PollAsync(string masterAddress, CancellationToken cancellationToken)
@@ -139,4 +200,7 @@ internal sealed class TableFollower(
     {
         if (answer.Code != ResponseCode.Success) throw new FormatException($"answered with code {answer.Code}: {answer.Remark}");
     }
+
+    /// <param name="Delta">Null when the copy has the whole table.</param>
+    private sealed record Update(IReplicatedTable Table, TableCopy Copy, TableDelta? Delta);
 }

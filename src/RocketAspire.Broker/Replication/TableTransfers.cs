@@ -11,7 +11,6 @@ internal sealed class TableTransfers(TimeProvider time)
     private readonly Dictionary<long, (byte[] Bundle, long AskedAt)> _transfers = [];
     private long _lastId;
 
-    /// <summary>Keeps the bundle, and returns the number by which its pieces are asked for.</summary>
     public long Begin(byte[] bundle)
     {
         lock (_gate)

@@ -6,7 +6,7 @@ namespace RocketAspire.Broker.Replication;
 /// Counts the changes of a master's tables and wakes the waiting slaves. Changes of topics and groups wake them at once, since a client may
 /// use them on a slave immediately. Offsets change all the time, so they are batched briefly.
 /// </summary>
-public sealed class TableWatch : IDisposable
+internal sealed class TableWatch : IDisposable
 {
     /// <summary>How long changes of offsets are batched.</summary>
     public static readonly TimeSpan OffsetDelay = TimeSpan.FromMilliseconds(20);
@@ -20,8 +20,6 @@ public sealed class TableWatch : IDisposable
     private TaskCompletionSource _changed = NewSource();
     private bool _delaying;
 
-    /// <param name="tables">All tables that slaves copy.</param>
-    /// <param name="isUrgent">Whether a table's change is reported at once.</param>
     public TableWatch(IEnumerable<IReplicatedTable> tables, Func<IReplicatedTable, bool> isUrgent, TimeProvider time)
     {
         _entries = [.. tables.Select(table => new Entry(table, isUrgent(table), time))];
@@ -53,9 +51,6 @@ public sealed class TableWatch : IDisposable
     /// <inheritdoc cref="OffsetCopies.AreWithheld"/>
     internal bool WithholdsOffsets => Array.Exists(_entries, static entry => entry.IsWithheld);
 
-    /// <summary>The tables whose version differs from the known one.</summary>
-    public List<TableCopy> NewerThan(IReadOnlyDictionary<string, long> known) => NewerThan(known, asChanges: false);
-
     public void Dispose()
     {
         foreach (var entry in _entries) entry.Table.Changed -= entry.Handler;
@@ -64,9 +59,8 @@ public sealed class TableWatch : IDisposable
         Wake();
     }
 
-    /// <param name="known">The versions of an earlier answer of the same kind: the two kinds count differently.</param>
-    /// <param name="asChanges">Gives a table's changes in its place, as far as its history reaches.</param>
-    internal List<TableCopy> NewerThan(IReadOnlyDictionary<string, long> known, bool asChanges)
+    /// <summary>The tables whose version differs from the known one; in a table's place its changes, if its history has them.</summary>
+    internal List<TableCopy> NewerThan(IReadOnlyDictionary<string, long> known)
     {
         var newer = new List<TableCopy>();
         foreach (var entry in _entries)
@@ -75,7 +69,7 @@ public sealed class TableWatch : IDisposable
             // The version is read first: a change between the two is sent once more, never missed.
             var version = Interlocked.Read(ref entry.Version);
             var seen = known.GetValueOrDefault(entry.Table.FileName, -1);
-            if (asChanges && entry.History?.Since(seen, out version) is { } delta)
+            if (entry.History?.Since(seen, out version) is { } delta)
             {
                 newer.Add(new(TableBundle.Changes, version, TableDeltaCodec.Encode(delta)));
             }

@@ -1,5 +1,6 @@
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
 
@@ -10,22 +11,18 @@ namespace RocketAspire.Broker.Replication;
 /// became so for a while.
 /// </summary>
 /// <remarks>
-/// <para>
-/// A slave that sends <c>changes=true</c> gets changed entries in place of a table that it has. It gets a large bundle in pieces: the first
-/// answer has the fields <c>transfer</c> and <c>length</c>, and the slave asks for the rest with <c>transfer</c> and <c>from</c>.
-/// Earlier versions neither send nor read these fields, and exchange whole tables in one frame.
-/// The request's body has the <see cref="SlaveCommits"/>, which earlier versions ignore.
-/// </para>
-/// <para>
-/// With changed entries, a change costs the same in a table of any size. The pieces have 1 MiB, and take effect after the last one. An
-/// Apache node, like commit 98caff37, needs each table to fit one frame of 16 MiB.
-/// </para>
+/// A slave gets changed entries in place of a table that it has, so a change costs the same in a table of any size. A large bundle comes in
+/// pieces of 1 MiB, which take effect after the last one: the first answer has the fields <c>transfer</c> and <c>length</c>, and the slave
+/// asks for the rest with <c>transfer</c> and <c>from</c>. The request's body has the <see cref="SlaveCommits"/>.
 /// </remarks>
-internal sealed class TableWatchProcessor(TableWatch watch, Func<bool> isOpen, TimeProvider time, ReturnedOffsets? returned = null)
-    : IRequestProcessor
+internal sealed class TableWatchProcessor(
+    TableWatch watch, MessageStore store, Func<bool> isOpen, TimeProvider time, ReturnedOffsets? returned) : IRequestProcessor
 {
     /// <summary>The field of an answer that lacks the consumer offsets, so that the slave can log why.</summary>
     public const string OffsetsWithheld = "offsetsWithheld";
+
+    /// <summary>The field of an answer with the end of the master's log. The answer's progress counts no later record.</summary>
+    public const string LogEnd = "logEnd";
 
     /// <summary>An answer comes at least so often.</summary>
     public static readonly TimeSpan HoldFor = TimeSpan.FromSeconds(10);
@@ -45,10 +42,9 @@ internal sealed class TableWatchProcessor(TableWatch watch, Func<bool> isOpen, T
         }
         if (request.ExtFields["transfer"] is not null) return NextPiece(request);
         returned?.TakeFrom(request);
-        var asChanges = request.ExtFields.GetBoolean("changes", false);
         var known = KnownVersions(request);
         var next = watch.NextChange;
-        var newer = watch.NewerThan(known, asChanges);
+        var newer = watch.NewerThan(known);
         if (newer.Count == 0)
         {
             try
@@ -59,12 +55,13 @@ internal sealed class TableWatchProcessor(TableWatch watch, Func<bool> isOpen, T
             {
                 // Nothing new: the slave asks again.
             }
-            newer = watch.NewerThan(known, asChanges);
+            newer = watch.NewerThan(known);
         }
         var bundle = TableBundle.Encode(newer);
-        var inPieces = asChanges && bundle.Length > TablePieces.PieceBytes;
+        var inPieces = bundle.Length > TablePieces.PieceBytes;
         var answer = request.CreateResponse(ResponseCode.Success, body: inPieces ? TablePieces.Cut(bundle, 0) : bundle);
         answer.ExtFields.Add("instance", watch.Instance);
+        answer.ExtFields.Add(LogEnd, store.MaxPhysicalOffset);
         if (watch.WithholdsOffsets) answer.ExtFields.Add(OffsetsWithheld, true);
         if (inPieces)
         {

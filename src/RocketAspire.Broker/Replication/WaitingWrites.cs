@@ -8,7 +8,6 @@ namespace RocketAspire.Broker.Replication;
 /// serving a message, and answers that leave together make the next requests arrive together. Only sends continue on that thread, because
 /// they never block. Transactions, timers and pops continue on the thread pool.
 /// </remarks>
-/// <typeparam name="T">The outcome of a wait.</typeparam>
 internal sealed class WaitingWrites<T> : IDisposable
 {
     private readonly PriorityQueue<Waiter, long> _waiters = new();
@@ -20,7 +19,6 @@ internal sealed class WaitingWrites<T> : IDisposable
     private bool _isSweeping;
 
     /// <param name="gate">The owner's lock.</param>
-    /// <param name="timeout">The longest wait.</param>
     /// <param name="late">The outcome of a wait that took longer.</param>
     public WaitingWrites(Lock gate, Func<TimeSpan> timeout, T late, TimeProvider time)
     {
@@ -42,7 +40,6 @@ internal sealed class WaitingWrites<T> : IDisposable
         foreach (var waiter in waiters) waiter.SetResult(outcome);
     }
 
-    /// <param name="endOffset">Where the write ends in the log.</param>
     /// <param name="onlyAnswers">See <see cref="IReplicatedWrites.WaitReplicatedAsync"/>.</param>
     public ValueTask<T> Add(long endOffset, bool onlyAnswers, CancellationToken cancellationToken)
     {
@@ -83,7 +80,6 @@ internal sealed class WaitingWrites<T> : IDisposable
         Complete(late, _late);
     }
 
-    /// <summary>A writer that waits since a timestamp.</summary>
     internal sealed class Waiter(long since, bool onlyAnswers)
         : TaskCompletionSource<T>(onlyAnswers ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
     {

@@ -8,7 +8,6 @@ using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Timers;
 using RocketAspire.Broker.Transactions;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using static RocketAspire.Broker.Stats.MetricLabels;
 

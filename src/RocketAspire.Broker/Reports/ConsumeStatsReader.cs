@@ -9,7 +9,6 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Reports;
 
-/// <summary>How far a group is in a topic.</summary>
 internal sealed class ConsumeStatsReader(
     TopicConfigTable topics,
     ReportedOffsets offsets,

@@ -7,11 +7,9 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Reports;
 
-/// <summary>How far a consumer group is in one queue.</summary>
 /// <param name="Topic">The topic's name in the store.</param>
 /// <param name="Done">Everything before it is consumed.</param>
 /// <param name="Next">The next message that the group will get.</param>
-/// <param name="End">Where the queue ends.</param>
 /// <param name="InFlight">Messages that consumers got and did not finish.</param>
 internal readonly record struct QueueBacklog(string Topic, int QueueId, long Done, long Next, long End, long InFlight)
 {
@@ -25,7 +23,6 @@ internal readonly record struct QueueBacklog(string Topic, int QueueId, long Don
     public long Left => Ready + InFlight;
 }
 
-/// <summary>How far a consumer group is in a topic.</summary>
 /// <param name="Topic">The topic; the normal one when the group pops from its retry topic.</param>
 /// <param name="IsRetry">These messages are delivered again.</param>
 internal sealed record GroupBacklog(string Group, string Topic, bool IsRetry, IReadOnlyList<QueueBacklog> Queues);

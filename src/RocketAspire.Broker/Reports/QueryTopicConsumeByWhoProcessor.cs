@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Lite;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;

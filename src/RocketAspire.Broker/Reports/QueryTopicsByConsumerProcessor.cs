@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Lite;
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;

@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Requests;
 /// As a tag of a connection, it sends the answers to the connection's held pulls and pops. These don't pass the processor that a test
 /// has put in front.
 /// </summary>
-public interface IHeldAnswerSender
+internal interface IHeldAnswerSender
 {
     void Send(RemotingCommand request, RemotingCommand response);
 }

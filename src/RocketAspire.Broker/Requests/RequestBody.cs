@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Requests;
 
-/// <summary>Reads the bodies of requests.</summary>
 internal static class RequestBody
 {
     internal delegate T Decoder<out T>(ReadOnlySpan<byte> body);

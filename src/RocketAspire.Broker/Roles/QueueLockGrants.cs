@@ -1,7 +1,7 @@
 namespace RocketAspire.Broker.Roles;
 
 /// <summary>Which clients may get queue locks from this node at this moment.</summary>
-public enum QueueLockGrants
+internal enum QueueLockGrants
 {
     /// <summary>None: this node doesn't lead its group.</summary>
     None,

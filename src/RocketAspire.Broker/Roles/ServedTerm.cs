@@ -4,7 +4,7 @@ namespace RocketAspire.Broker.Roles;
 /// The term that this node of a DLedger group serves as its leader. Replication sets it, and parts that are made before replication ask
 /// it.
 /// </summary>
-public sealed class ServedTerm
+internal sealed class ServedTerm
 {
     private volatile int _term;
 

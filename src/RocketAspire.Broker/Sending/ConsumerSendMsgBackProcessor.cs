@@ -3,7 +3,6 @@ using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -21,22 +20,15 @@ internal sealed class ConsumerSendMsgBackProcessor(
     ITableCommit topicsCommit,
     BrokerStats stats,
     LiveOptions liveOptions
-) : IRequestProcessor
+) : HeaderProcessor<ConsumerSendMsgBackRequestHeader>(RequestCode.ConsumerSendMsgBack)
 {
     // The first retry comes after level 3 (10 s).
     private const int FirstRetryLevel = 3;
 
-    public int Code => RequestCode.ConsumerSendMsgBack;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, ConsumerSendMsgBackRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<ConsumerSendMsgBackRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (groups.Find(header.Group) is not { } group)
         {
             return request.CreateResponse(

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Sending;
@@ -25,8 +24,6 @@ internal static class PriorityQueues
     ];
 
     /// <param name="properties">The message's; a priority that doesn't count is taken out.</param>
-    /// <param name="topic">Where it goes.</param>
-    /// <param name="queueId">The queue that the producer chose.</param>
     public static int Pick(ref byte[] properties, TopicConfig topic, int queueId)
     {
         if (MessageProperties.Find(properties, Name) is not { IsEmpty: false } text) return queueId;

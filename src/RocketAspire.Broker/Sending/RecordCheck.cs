@@ -3,7 +3,6 @@ using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Sending;
 
@@ -18,9 +17,6 @@ namespace RocketAspire.Broker.Sending;
 internal static class RecordCheck
 {
     /// <summary>Null when the message may be stored.</summary>
-    /// <param name="record">As it will be stored.</param>
-    /// <param name="topic">The topic for which it is meant.</param>
-    /// <param name="maxBodyBytes"><c>maxMessageSize</c>.</param>
     public static Refusal? Check(MessageRecord record, TopicConfig topic, int maxBodyBytes) =>
         WhyIllegal(record, topic, maxBodyBytes) is { } reason ? Illegal(reason) : null;
 

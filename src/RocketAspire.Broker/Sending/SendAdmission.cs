@@ -3,7 +3,7 @@ namespace RocketAspire.Broker.Sending;
 /// <summary>
 /// Bounds what waits for disk or slave: beyond it sends are refused at once with SYSTEM_BUSY instead of queueing without end.
 /// </summary>
-public sealed class SendAdmission(int maxRequests, long maxBytes)
+internal sealed class SendAdmission(int maxRequests, long maxBytes)
 {
     private int _requests;
     private long _bytes;

@@ -19,7 +19,7 @@ namespace RocketAspire.Broker.Sending;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/broker/src/main/java/org/apache/rocketmq/broker/processor/AbstractSendMessageProcessor.java
 /// </remarks>
-public sealed class SendCheck(
+internal sealed class SendCheck(
     TopicConfigTable topics, SubscriptionGroupTable groups, QueueLockTable locks, MessageWriter writer, LiveOptions liveOptions,
     TimeProvider time, ILogger logger)
 {
@@ -92,7 +92,6 @@ public sealed class SendCheck(
     public Refusal? WhyBeingDeleted(string topic) =>
         topics.WhyBeingDeleted(topic) is { } reason ? new(ResponseCode.SystemBusy, reason) : null;
 
-    /// <summary>The group's dead letter topic, created with one queue when it doesn't exist.</summary>
     public TopicConfig DeadLetterTopic(string group) => topics.GetOrCreate(TopicNames.Dlq(group), DlqQueueNums, PermName.ReadWrite, 0);
 
     /// <summary>Where messages wait for their transaction, created when the first comes.</summary>

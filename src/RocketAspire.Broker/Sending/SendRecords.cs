@@ -5,7 +5,6 @@ using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Timers;
 using RocketAspire.Broker.Transactions;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;

@@ -1,5 +1,5 @@
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Settings;
 
@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Settings;
 /// <param name="Home">Admin calls may change files below this folder only.</param>
 /// <param name="DefaultFile">Takes accounts that are new, and the global white addresses.</param>
 /// <param name="Folder">Further files, also in folders below.</param>
-public sealed record AclOptions(string Home, string DefaultFile, string Folder)
+internal sealed record AclOptions(string Home, string DefaultFile, string Folder)
 {
     /// <summary>How often the files are looked at.</summary>
     public TimeSpan WatchInterval { get; init; } = TimeSpan.FromSeconds(1);
@@ -42,7 +42,7 @@ public sealed record AclOptions(string Home, string DefaultFile, string Folder)
     {
         var path = Path.Combine(Path.GetDirectoryName(Folder)!, ToolsFile.Name);
         if (!File.Exists(path)) return null;
-        var account = ToolsFile.Read(File.ReadAllBytes(path), out var problem);
+        var account = ToolsFile.Read(EditedFile.ReadBytes(path, ToolsFile.MaxBytes), out var problem);
         return problem is null ? account : throw new IOException($"{path}: {problem}");
     }
 }

@@ -1,13 +1,11 @@
 using System.Collections.Frozen;
 using System.Globalization;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>Settings of ACL 2.0: which checks apply, and the initial users.</summary>
-public sealed record AuthOptions
+internal sealed record AuthOptions
 {
     private const string ApacheClasses = "org.apache.rocketmq.auth.";
 
@@ -23,7 +21,6 @@ public sealed record AuthOptions
     /// <summary>Request codes that need no policy.</summary>
     public FrozenSet<int> Unchecked { get; init; } = [];
 
-    /// <summary>Super users that are made when they aren't there.</summary>
     public IReadOnlyList<AclCredentials> FirstUsers { get; init; } = [];
 
     /// <summary>Make users of the accounts in these files when there are none of their names; null: don't.</summary>
@@ -58,7 +55,8 @@ public sealed record AuthOptions
             Codes(settings, AuthConf.AuthenticationWhitelist, ref problem),
             Codes(settings, AuthConf.AuthorizationWhitelist, ref problem)
         );
-        var users = FirstUsersOf(settings, ref problem);
+        var users = AuthConf.ReadFirstUsers(settings, out var unreadable);
+        if (unreadable is var (setting, text)) problem = $"{setting.Name}: {text}";
         return problem is not null ? null : new()
         {
             Authentication = authentication,
@@ -68,32 +66,6 @@ public sealed record AuthOptions
             FirstUsers = users,
             Migrate = migrate ? accounts : null,
         };
-    }
-
-    private static List<AclCredentials> FirstUsersOf(BrokerSettings settings, ref string? problem)
-    {
-        var users = new List<AclCredentials>();
-        var key = AuthConf.InitAuthenticationUser;
-        try
-        {
-            if (settings.Get(key) is { Length: > 0 } text)
-            {
-                var user = UserInfo.Decode(System.Text.Encoding.UTF8.GetBytes(text));
-                if (string.IsNullOrWhiteSpace(user.Username) || string.IsNullOrWhiteSpace(user.Password))
-                    throw new FastJsonException("username and password are needed");
-                users.Add(new(user.Username, user.Password));
-            }
-
-            key = AuthConf.InnerClientAuthenticationCredentials;
-            if (AuthConf.ReadInnerCredentials(settings) is { } own) users.Add(own);
-        }
-        catch (FastJsonException)
-        {
-            // The parser's words may have a piece of the secret in them.
-            problem = $"{key.Name}: must be JSON, {key.Meaning![key.Meaning.IndexOf('{')..]}";
-        }
-
-        return users;
     }
 
     private static FrozenSet<int> Codes(BrokerSettings settings, BrokerConfKey<string> key, ref string? problem)

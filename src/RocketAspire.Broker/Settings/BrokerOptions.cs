@@ -1,14 +1,12 @@
 using System.Net;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>What one broker runs with. Times and limits default to Apache's; each property is named after its key in broker.conf.</summary>
-public sealed record BrokerOptions
+internal sealed record BrokerOptions
 {
     public string ClusterName { get; init; } = "DefaultCluster";
 
@@ -25,7 +23,6 @@ public sealed record BrokerOptions
     /// <summary>The address that slaves are told for replication.</summary>
     public string BrokerIP2 { get; init; } = "127.0.0.1";
 
-    /// <summary>Where the listeners bind.</summary>
     public IPAddress BindAddress { get; init; } = IPAddress.Loopback;
 
     /// <summary>0 takes a free port, and then there is no VIP listener: for tests.</summary>
@@ -65,7 +62,6 @@ public sealed record BrokerOptions
 
     public bool AutoCreateTopicEnable { get; init; } = true;
 
-    /// <summary>Topics may take messages of every type.</summary>
     public bool EnableMixedMessageType { get; init; }
 
     public int DefaultTopicQueueNums { get; init; } = QueueCounts.ApacheBrokerDefault;
@@ -80,7 +76,6 @@ public sealed record BrokerOptions
 
     public string MsgTraceTopicName { get; init; } = "RMQ_SYS_TRACE_TOPIC";
 
-    /// <summary>messageDelayLevel as it was written, for <see cref="Store"/>'s levels in milliseconds.</summary>
     public string MessageDelayLevel { get; init; } = DelayLevels.DefaultText;
 
     public TimeSpan FlushConsumerOffsetInterval { get; init; } = TimeSpan.FromSeconds(5);
@@ -94,13 +89,11 @@ public sealed record BrokerOptions
 
     public TimeSpan ShortPollingTime { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Pulls that may be held at once.</summary>
     public int PullQueueCapacity { get; init; } = 100_000;
 
     /// <summary>Sends that may wait for disk or slave at once.</summary>
     public int SendQueueCapacity { get; init; } = 10_000;
 
-    /// <summary>Bytes of those sends.</summary>
     public long SendQueueBytes { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>Most messages and bytes that one pull's answer carries.</summary>
@@ -119,7 +112,6 @@ public sealed record BrokerOptions
     /// <summary>The broker applies a reset of offsets itself, and each consumer learns of it by its next pull.</summary>
     public bool UseServerSideResetOffset { get; init; }
 
-    /// <summary>Whether SQL92 filters are taken.</summary>
     public bool EnablePropertyFilter { get; init; }
 
     /// <summary>Whether messages of a retry topic are judged by the filter of the topic that they come from.</summary>
@@ -186,7 +178,6 @@ public sealed record BrokerOptions
         init => (field, Rules) = (value, ReleaseRules.Of(value));
     }
 
-    /// <summary>What follows from <see cref="BehaveLike"/>.</summary>
     internal ReleaseRules Rules { get; private init; } = ReleaseRules.Own;
 
     /// <summary>The file's pairs, for GET_BROKER_CONFIG; empty in tests.</summary>
@@ -228,6 +219,5 @@ public sealed record BrokerOptions
 
     public bool IsSlave => Role == BrokerRole.Slave;
 
-    /// <summary>Where config/*.json live.</summary>
     public string ConfigDirectory => Path.Combine(Store.RootDirectory, "config");
 }

@@ -5,18 +5,15 @@ using System.Net.Sockets;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Input;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Settings;
 
-/// <summary>Turns a broker.conf into options, and says in one line what is wrong with it.</summary>
-public static class BrokerOptionsReader
+internal static class BrokerOptionsReader
 {
     /// <summary>Null with the problem when the settings can't work.</summary>
     /// <param name="nameServers">What -n says; null takes the file's namesrvAddr.</param>
-    /// <param name="filePath">The file they come from.</param>
     /// <param name="problem">One line naming the setting, or null.</param>
     public static BrokerOptions? Read(BrokerSettings settings, string? nameServers, string? filePath, out string? problem)
     {

@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>The delay levels: level 1 is the first.</summary>
-public sealed class DelayLevels
+internal sealed class DelayLevels
 {
     public const string DefaultText = DelayLevelText.Default;
 

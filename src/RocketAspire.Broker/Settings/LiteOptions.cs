@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>Settings of lite topics. Defaults are those of Apache 5.5; each property is named after its key in broker.conf.</summary>
-public sealed record LiteOptions
+internal sealed record LiteOptions
 {
     /// <summary>Subscriptions to lite topics that all clients may have together.</summary>
     public long MaxLiteSubscriptionCount { get; init; } = 100_000;

@@ -3,9 +3,8 @@ using RocketAspire.Broker.Roles;
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>The <c>BrokerOptions</c> in force. Settings that may change at run time are read from here at each use.</summary>
-/// <param name="options">As read at the start.</param>
 /// <param name="served">Null outside of DLedger groups.</param>
-public sealed class LiveOptions(BrokerOptions options, ServedTerm? served = null)
+internal sealed class LiveOptions(BrokerOptions options, ServedTerm? served = null)
 {
     private volatile BrokerOptions _current = options;
     private int _changes;
@@ -18,7 +17,6 @@ public sealed class LiveOptions(BrokerOptions options, ServedTerm? served = null
     /// <summary>This node takes no changes now: a slave, or a node of a DLedger group that doesn't serve as its leader.</summary>
     public bool IsSlave => served is { IsServing: false } || _current.IsSlave;
 
-    /// <summary>How often they changed since the start.</summary>
     public int Changes => Volatile.Read(ref _changes);
 
     public void Replace(BrokerOptions options)

@@ -4,7 +4,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>Settings of popping. Defaults are those of Apache 5.3; each property is named after its key in broker.conf.</summary>
-public sealed record PopOptions
+internal sealed record PopOptions
 {
     /// <summary>Queues of the revive log. May grow, but not shrink while messages are invisible. Read at the start.</summary>
     public int ReviveQueueNum { get; init; } = 8;

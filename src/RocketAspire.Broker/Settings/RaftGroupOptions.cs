@@ -5,7 +5,7 @@ namespace RocketAspire.Broker.Settings;
 /// <summary>
 /// A broker's part in a group that elects its leader: enableDLegerCommitLog or enableControllerMode, and the settings beside it.
 /// </summary>
-public sealed record RaftGroupOptions
+internal sealed record RaftGroupOptions
 {
     /// <summary>dLegerGroup: nodes of another group are refused.</summary>
     public required string Group { get; init; }

@@ -4,11 +4,9 @@ namespace RocketAspire.Broker.Settings;
 
 /// <summary>One node of a DLedger group, as <c>dLegerPeers</c> lists it.</summary>
 /// <param name="Id">A letter and a number: <c>n0</c>.</param>
-/// <param name="Host">Address or name.</param>
 /// <param name="Port">Where the other nodes reach it; a port of its own beside listenPort.</param>
-public sealed record RaftPeer(string Id, string Host, int Port)
+internal sealed record RaftPeer(string Id, string Host, int Port)
 {
-    /// <summary>Host and port as one.</summary>
     public string Address => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     /// <summary>

@@ -1,6 +1,5 @@
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Settings;
@@ -133,7 +132,6 @@ internal sealed record ReleaseRules
     /// <summary>The broker answers these with code 3, request not supported.</summary>
     public IReadOnlyList<int> MissingRequests { get; private init; } = [];
 
-    /// <summary>The response code for an invalid name or queue.</summary>
     /// <remarks>Such a send can never succeed, and the Java producer doesn't retry code 29.</remarks>
     public int InvalidParameterCode { get; private init; } = ResponseCode.InvalidParameter;
 
@@ -152,13 +150,11 @@ internal sealed record ReleaseRules
     /// <summary>A list of topics has no effect, and gets the answer of success, when one of them already has its settings.</summary>
     public bool DropsListWithUnchangedTopic { get; private init; }
 
-    /// <summary>The response code for <c>message.type=MIXED</c> without <c>enableMixedMessageType</c>.</summary>
     public int MixedTypeCode { get; private init; } = ResponseCode.SystemError;
 
     /// <summary>The broker neither takes nor creates a group with a longer name, in characters.</summary>
     public int MaxGroupLength { get; private init; } = TopicNames.MaxGroupLength;
 
-    /// <summary>The response code for the settings of a group with an invalid name.</summary>
     public int InvalidGroupCode { get; private init; } = ResponseCode.SystemError;
 
     /// <summary>Tools and producers may name a topic for retries or dead letters that is longer than other topics.</summary>
@@ -181,10 +177,8 @@ internal sealed record ReleaseRules
     /// <summary>Stored messages get MSG_REGION and TRACE_ON.</summary>
     public bool AddsRegion { get; private init; } = true;
 
-    /// <summary>A single message is stored without WAIT.</summary>
     public bool RemovesWait { get; private init; } = true;
 
-    /// <summary>Messages are stored without POP_CK.</summary>
     public bool RemovesPopReceipt { get; private init; } = true;
 
     /// <summary>With <see cref="AppendsBatchProperties"/>: the response code for a batch above <c>maxMessageSize</c> in total.</summary>
@@ -217,7 +211,6 @@ internal sealed record ReleaseRules
     /// <summary>A single message with the property INNER_NUM gets code 13.</summary>
     public bool RefusesInnerNum { get; private init; }
 
-    /// <summary>The response code for a DELAY that is no number.</summary>
     public int WrongDelayCode { get; private init; } = ResponseCode.MessageIllegal;
 
     /// <summary>A message with a delay level is stored without the properties that ask for a delivery time.</summary>

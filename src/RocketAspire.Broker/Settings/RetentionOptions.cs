@@ -6,7 +6,7 @@ namespace RocketAspire.Broker.Settings;
 /// When old log files are deleted, and when the disk counts as full. Defaults are Apache's; each property is named after its key in
 /// broker.conf.
 /// </summary>
-public sealed record RetentionOptions
+internal sealed record RetentionOptions
 {
     /// <summary>A file younger than this stays while the disk allows it.</summary>
     public TimeSpan FileReservedTime { get; init; } = TimeSpan.FromHours(72);

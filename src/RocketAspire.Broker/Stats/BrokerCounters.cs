@@ -5,7 +5,7 @@ namespace RocketAspire.Broker.Stats;
 
 /// <summary>Running totals since the start, and the rates that mqadmin clusterList shows.</summary>
 /// <remarks>Totals are plain interlocked counters; rates come from one sample a second, kept for ten minutes.</remarks>
-public sealed class BrokerCounters(BrokerStats stats)
+internal sealed class BrokerCounters(BrokerStats stats)
 {
     private const int KeptSamples = 601;
 
@@ -26,7 +26,6 @@ public sealed class BrokerCounters(BrokerStats stats)
     /// <summary>What had been stored and read when yesterday began, and when today did; 0 for days before the start.</summary>
     public (Totals Yesterday, Totals Today) CountsAtMidnight { get; private set; } = (new(0, 0), new(0, 0));
 
-    /// <summary>How long stored messages took.</summary>
     public PutTimes PutTimes { get; } = new();
 
     /// <summary>The longest that reading for one pull took, in ms.</summary>
@@ -62,7 +61,6 @@ public sealed class BrokerCounters(BrokerStats stats)
         Interlocked.Add(ref _putBytes, arrival.Size);
     }
 
-    /// <summary>Counts timed messages that were delivered.</summary>
     public void TimersDelivered(int messages) => Interlocked.Add(ref _timersDelivered, messages);
 
     public void PutFailed() => Interlocked.Increment(ref _putFailures);

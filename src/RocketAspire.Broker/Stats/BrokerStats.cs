@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.Stats;
 
@@ -8,7 +7,7 @@ namespace RocketAspire.Broker.Stats;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/stats/BrokerStatsManager.java
 /// </remarks>
-public sealed class BrokerStats : IAsyncDisposable
+internal sealed class BrokerStats : IAsyncDisposable
 {
     public const string TopicPutNums = "TOPIC_PUT_NUMS";
     public const string TopicPutSize = "TOPIC_PUT_SIZE";

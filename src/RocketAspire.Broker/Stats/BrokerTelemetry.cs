@@ -6,7 +6,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Broker.Stats;
 
 /// <summary>The span that a broker adds to a producer's trace for each message that it stores. Costs nothing without a listener.</summary>
-public static class BrokerTelemetry
+internal static class BrokerTelemetry
 {
     /// <summary>Of the spans' source, and of the meters that hold a broker's metrics.</summary>
     public const string Name = "RocketAspire.Broker";

@@ -12,7 +12,7 @@ namespace RocketAspire.Broker.Stats;
 /// They cost nothing without a listener.
 /// Sources: BrokerMetricsManager and DefaultStoreMetricsManager of https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3
 /// </remarks>
-public sealed class EventMetrics : IAsyncDisposable
+internal sealed class EventMetrics : IAsyncDisposable
 {
     // Apache's bounds, so that both brokers' histograms add up: bytes, seconds and milliseconds.
     private static readonly InstrumentAdvice<long> Bytes = Bounds(1 << 10, 4 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20);
@@ -66,7 +66,6 @@ public sealed class EventMetrics : IAsyncDisposable
         return default;
     }
 
-    /// <summary>The log took a message, or a batch of which this is the first.</summary>
     internal void Stored(MessageRecord record, int messages, long bytes)
     {
         if (record.Topic == TopicNames.Timer) TimerTaken(record);
@@ -81,7 +80,6 @@ public sealed class EventMetrics : IAsyncDisposable
         for (var i = 0; i < messages; i++) _sizes.Record(bytes / messages, labels);
     }
 
-    /// <summary>A group got messages.</summary>
     /// <param name="topic">The topic that it asked for.</param>
     /// <param name="isRetry">They were popped before, and came from the topic's retry topic.</param>
     internal void Read(string topic, string group, bool isRetry, int messages, long bytes)
@@ -94,7 +92,6 @@ public sealed class EventMetrics : IAsyncDisposable
         _bytesOut.Add(bytes, labels);
     }
 
-    /// <summary>A half message became visible.</summary>
     /// <param name="topic">The topic that it was sent to.</param>
     /// <param name="age">Time since its producer made it.</param>
     internal void Committed(string topic, TimeSpan age)
@@ -108,12 +105,10 @@ public sealed class EventMetrics : IAsyncDisposable
 
     internal void TimerDelivered(string topic) => _timersDelivered.Add(1, _storeLabels.With(Label("topic", topic)));
 
-    /// <summary>An admin asked for topics to be created or changed.</summary>
     internal void TopicsPut(IEnumerable<string> topics, bool isDone, TimeSpan took) => _topicCreations.Record(
         (long)took.TotalMilliseconds,
         _labels.With(Label("invocation_status", StatusOf(isDone)), Label("is_system", topics.Any(TopicNames.IsSystem))));
 
-    /// <summary>An admin asked for consumer groups to be created or changed.</summary>
     internal void GroupsPut(bool isDone, TimeSpan took) =>
         _groupCreations.Record((long)took.TotalMilliseconds, _labels.With(Label("invocation_status", StatusOf(isDone))));
 

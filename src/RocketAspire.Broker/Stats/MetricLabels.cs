@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Broker.Stats;
 
 /// <summary>The labels that RocketMQ 5 gives its metrics.</summary>
-/// <param name="address">The broker that they name.</param>
 /// <param name="fixedLabels">Others that all measurements of a part have.</param>
 /// <remarks>Source: BrokerMetricsManager of https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3</remarks>
 internal sealed class MetricLabels(BrokerAddress address, params KeyValuePair<string, object?>[] fixedLabels)
@@ -16,7 +15,6 @@ internal sealed class MetricLabels(BrokerAddress address, params KeyValuePair<st
     private static readonly object True = true;
     private static readonly object False = false;
 
-    /// <summary>The labels that all measurements have.</summary>
     public KeyValuePair<string, object?>[] Fixed { get; } =
         [new("cluster", address.ClusterName), new("node_type", "broker"), new("node_id", address.BrokerName), .. fixedLabels];
 
@@ -31,7 +29,6 @@ internal sealed class MetricLabels(BrokerAddress address, params KeyValuePair<st
     /// <summary>For what Apache's store measures: the log and timed messages.</summary>
     public static MetricLabels OfStore(BrokerAddress address) => new(address, new("storage_type", "local"), new("storage_medium", "disk"));
 
-    /// <summary>These labels behind the fixed ones.</summary>
     public TagList With(params ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
         var all = new TagList(Fixed);

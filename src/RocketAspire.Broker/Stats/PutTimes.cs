@@ -9,7 +9,7 @@ namespace RocketAspire.Broker.Stats;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/StoreStatsService.java;
 /// Apache's counts begin anew each minute.
 /// </remarks>
-public sealed class PutTimes
+internal sealed class PutTimes
 {
     private const int Resolved = 10_000;
 

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Broker.Stats;
 
 /// <summary>One counter with samples of its last minute, hour and day.</summary>

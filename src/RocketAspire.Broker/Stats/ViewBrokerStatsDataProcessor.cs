@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;

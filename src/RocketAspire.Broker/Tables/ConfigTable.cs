@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Tables;
 /// Settings by name, with a version that grows with each change. The derived table defines the entries and the rules for changes.
 /// </summary>
 /// <typeparam name="TConfig">One entry's settings; never changed in place.</typeparam>
-public abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
+internal abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
     where TConfig : class
 {
     // Readers go without the lock; every write holds it, so that version and content move together.

@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Tables;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/offset/ConsumerOffsetManager.java
 /// </remarks>
-public sealed class ConsumerOffsetTable : ILoggedTable
+internal sealed class ConsumerOffsetTable : ILoggedTable
 {
     // An entry's key is topic@group@queue: a topic's name can't hold the separator, and the queue is a number.
     private const char Separator = '@';
@@ -40,7 +40,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
 
     internal OffsetCopies Copies { get; }
 
-    /// <summary>Each topic and group with progress.</summary>
     public IEnumerable<(string Topic, string Group)> Keys => _offsets.Select(static pair => pair.Key);
 
     public event Action? Changed;
@@ -51,10 +50,8 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>Raised by <see cref="PrepareReset"/>, which returns its result.</summary>
     internal event Func<bool>? Resetting;
 
-    /// <summary>The offsets of this group were removed.</summary>
     internal event Action<string>? GroupRemoved;
 
-    /// <summary><see cref="RemoveTopic"/> has removed the offsets of a topic.</summary>
     internal event Action? TopicRemoved;
 
     /// <summary>Grows when offsets were removed or taken from another node, so that any of them may have moved back.</summary>
@@ -94,7 +91,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>Moves an offset back to its queue's end. That is no reset, so a slave's progress in other queues still counts.</summary>
     internal void Lower(string group, string topic, int queueId, long end) => Write(group, topic, queueId, end, Writer.Opening);
 
-    /// <summary>The change that sets one offset.</summary>
     internal TableDelta DeltaOf(string group, string topic, int queueId, long offset) =>
         new(FileName, null, [new(Key(topic, group, queueId), OffsetJson.Of(offset))]);
 
@@ -112,7 +108,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         }
     }
 
-    /// <summary>Whether <see cref="TakeReset"/> would report a reset.</summary>
     internal bool IsReset(string group, string topic, int queueId)
     {
         lock (_gate) return _watches.IsReset((topic, group, queueId));
@@ -127,13 +122,11 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     public long Query(string group, string topic, int queueId) =>
         _offsets.TryGetValue((topic, group), out var queues) && queues.TryGetValue(queueId, out var offset) ? offset : -1;
 
-    /// <summary>The topics in which the group has progress.</summary>
     public List<string> TopicsOf(string group)
     {
         lock (_gate) return _topicsOf.TryGetValue(group, out var topics) ? [.. topics] : [];
     }
 
-    /// <summary>The groups that have progress in the topic.</summary>
     public List<string> GroupsOf(string topic)
     {
         var groups = new List<string>();
@@ -145,7 +138,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         return groups;
     }
 
-    /// <summary>A group's places in a topic by queue.</summary>
     public SortedDictionary<int, long> Offsets(string group, string topic) =>
         _offsets.TryGetValue((topic, group), out var queues) ? new(queues) : [];
 
@@ -164,7 +156,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         TopicRemoved?.Invoke();
     }
 
-    /// <summary>Removes all groups' progress in the topics that match.</summary>
     public void RemoveTopics(Func<string, bool> matches) => Remove(key => matches(key.Topic));
 
     public byte[] ToJson() => ToJson(null);
@@ -174,12 +165,11 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     {
         var table = new List<KeyValuePair<(string Topic, string Group), SortedDictionary<int, long>>>();
         foreach (var (key, queues) in _offsets) table.Add(new(key, new(queues)));
-        table.Sort(
-            static (a, b) =>
-                string.CompareOrdinal(a.Key.Topic, b.Key.Topic) is var order and not 0
-                    ? order
-                    : string.CompareOrdinal(a.Key.Group, b.Key.Group)
-        );
+        table.Sort(static (a, b) =>
+        {
+            var byTopic = string.CompareOrdinal(a.Key.Topic, b.Key.Topic);
+            return byTopic != 0 ? byTopic : string.CompareOrdinal(a.Key.Group, b.Key.Group);
+        });
         return ConsumerOffsets.Encode(table, version);
     }
 
@@ -194,8 +184,7 @@ public sealed class ConsumerOffsetTable : ILoggedTable
 
         lock (_gate)
         {
-            _watches.ResetWhere(key => Query(key.Group, key.Topic, key.QueueId)
-                != (table.GetValueOrDefault((key.Topic, key.Group))?.GetValueOrDefault(key.QueueId, -1) ?? -1));
+            _watches.ResetWhere(key => Query(key.Group, key.Topic, key.QueueId) != NewOffset(key.Topic, key.Group, key.QueueId));
             _offsets = table;
             _topicsOf.Clear();
             foreach (var ((topic, group), _) in table) IndexLocked(topic, group);
@@ -203,6 +192,9 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         }
 
         Changed?.Invoke();
+
+        long NewOffset(string topic, string group, int queueId) =>
+            table.TryGetValue((topic, group), out var queues) ? queues.GetValueOrDefault(queueId, -1) : -1;
     }
 
     public void Open()
@@ -219,13 +211,16 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     {
         lock (_gate)
         {
-            foreach (var key in keys ?? [])
+            if (keys is null)
+            {
+                foreach (var (key, queues) in _offsets) NoteLocked(key, queues);
+                return;
+            }
+
+            foreach (var key in keys)
             {
                 if (TrySplit(key, out var topic, out var group, out var queueId)) _changes.Note((topic, group, queueId));
             }
-
-            if (keys is not null) return;
-            foreach (var (key, queues) in _offsets) NoteLocked(key, queues);
         }
     }
 
@@ -304,15 +299,15 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         var key = (topic, group, queueId);
         lock (_gate)
         {
-            if (_changes.IsClosed || (writer == Writer.Pop && _watches.IsReset(key))) return false;
-            if (writer == Writer.Slave && (_rewound.Contains(group) || offset <= Query(group, topic, queueId))) return false;
-            if (writer == Writer.Opening && offset >= Query(group, topic, queueId)) return false;
+            if (_changes.IsClosed || !AcceptsLocked(writer, key, offset)) return false;
             var queues = QueuesLocked(topic, group);
 
             // Clients tell the same offset every few seconds while nothing comes.
             var isSame = queues.TryGetValue(queueId, out var before) && before == offset;
-            if (writer == Writer.Operator || (writer != Writer.Pop && !isSame)) _watches.Reset(key);
-            if (writer == Writer.Operator || (writer != Writer.Opening && offset < before)) _rewound.Add(group);
+            var movesPops = writer == Writer.Operator || (writer != Writer.Pop && !isSame);
+            var rewinds = writer == Writer.Operator || (writer != Writer.Opening && offset < before);
+            if (movesPops) _watches.Reset(key);
+            if (rewinds) _rewound.Add(group);
             if (isSame) return true;
             queues[queueId] = offset;
             _changes.Note(key);
@@ -321,6 +316,14 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         Changed?.Invoke();
         return true;
     }
+
+    private bool AcceptsLocked(Writer writer, (string Topic, string Group, int QueueId) key, long offset) => writer switch
+    {
+        Writer.Pop => !_watches.IsReset(key),
+        Writer.Slave => !_rewound.Contains(key.Group) && offset > Query(key.Group, key.Topic, key.QueueId),
+        Writer.Opening => offset < Query(key.Group, key.Topic, key.QueueId),
+        _ => true,
+    };
 
     private TableEntry EntryLocked(string topic, string group, int queueId)
     {

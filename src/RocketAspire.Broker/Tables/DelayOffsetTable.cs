@@ -6,7 +6,7 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Broker.Tables;
 
 /// <summary>How far each delay level has been delivered, in messages of its queue. Written to config/delayOffset.json.</summary>
-public sealed class DelayOffsetTable : ILoggedTable
+internal sealed class DelayOffsetTable : ILoggedTable
 {
     private readonly Lock _gate = new();
     private readonly ChangedKeys<int> _changes = new();
@@ -105,7 +105,6 @@ public sealed class DelayOffsetTable : ILoggedTable
         new(Key(level), _offsets.TryGetValue(level, out var offset) ? OffsetJson.Of(offset) : null);
 }
 
-/// <summary>An offset as an entry's JSON.</summary>
 internal static class OffsetJson
 {
     public static byte[] Of(long offset) => Encoding.ASCII.GetBytes(offset.ToString(CultureInfo.InvariantCulture));

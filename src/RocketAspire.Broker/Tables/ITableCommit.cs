@@ -1,11 +1,10 @@
-
 namespace RocketAspire.Broker.Tables;
 
 /// <summary>
 /// How a change of a table becomes safe: written to its file on a master, committed by the group's log in DLedger mode.
 /// A processor that changes a table and answers for it calls <see cref="Begin"/> before and <see cref="CommitAsync"/> after.
 /// </summary>
-public interface ITableCommit
+internal interface ITableCommit
 {
     /// <summary>Null when changes are taken now, else what to answer. The ticket belongs to <see cref="CommitAsync"/>.</summary>
     Refusal? Begin(out long ticket);
@@ -18,5 +17,4 @@ public interface ITableCommit
     ValueTask<Refusal?> CommitAsync(long ticket);
 }
 
-/// <summary>One for each table.</summary>
-public sealed record TableCommits(ITableCommit Topics, ITableCommit Groups, ITableCommit ConsumerOffsets, ITableCommit DelayOffsets);
+internal sealed record TableCommits(ITableCommit Topics, ITableCommit Groups, ITableCommit ConsumerOffsets, ITableCommit DelayOffsets);

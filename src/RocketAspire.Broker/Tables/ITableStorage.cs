@@ -2,7 +2,6 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Tables;
 
-/// <summary>Where the JSON of one table is stored.</summary>
 internal interface ITableStorage
 {
     /// <inheritdoc cref="StateFile.ReadAsync{T}"/>
@@ -13,7 +12,6 @@ internal interface ITableStorage
     Task WriteAsync(ReadOnlyMemory<byte> json);
 }
 
-/// <summary>The storage of a table that has one file.</summary>
 internal sealed class SingleTableStorage(StateFile file) : ITableStorage
 {
     public Task<StateRead<T>> ReadAsync<T>(Func<byte[], T> decode, CancellationToken cancellationToken)

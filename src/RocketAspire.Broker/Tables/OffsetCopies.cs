@@ -21,7 +21,6 @@ internal sealed class OffsetCopies(PulledOffsets pulled)
     /// <summary>Whether the rule applies to this broker.</summary>
     public bool StopAfterPull { get; set; }
 
-    /// <summary>Whether this broker keeps its offsets from its replicas now.</summary>
     public bool AreWithheld => StopAfterPull && !pulled.IsEmpty;
 
     /// <summary>Whether a leader has kept offsets from this follower since the follower's own last term.</summary>

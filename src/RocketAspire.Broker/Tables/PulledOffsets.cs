@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace RocketAspire.Broker.Tables;
 
 /// <summary>How far each group has pulled since the start. Its members hold the messages between its own offset and this one.</summary>
-public sealed class PulledOffsets
+internal sealed class PulledOffsets
 {
     private readonly ConcurrentDictionary<(string Topic, string Group), ConcurrentDictionary<int, long>> _offsets = new();
 

@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Roles;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Broker.Tables;
 
@@ -11,7 +10,7 @@ namespace RocketAspire.Broker.Tables;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/client/rebalance/RebalanceLockManager.java
 /// </remarks>
-public sealed class QueueLockTable
+internal sealed class QueueLockTable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Dictionary<MessageQueue, Holder>> _groups = new(StringComparer.Ordinal);
@@ -26,7 +25,6 @@ public sealed class QueueLockTable
         if (role is not null) role.LeadEnded += Clear;
     }
 
-    /// <summary>Which clients may get locks now.</summary>
     public QueueLockGrants Grants => _role?.LockGrants ?? QueueLockGrants.ToAll;
 
     /// <summary>Those of the queues that the client holds now.</summary>
@@ -81,7 +79,6 @@ public sealed class QueueLockTable
         }
     }
 
-    /// <summary>Whether the group takes messages in order at this moment.</summary>
     public bool IsAnyHeld(string group)
     {
         var now = _time.GetTimestamp();

@@ -2,8 +2,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tables;
 
-/// <summary>Why a request is refused, as the client is told.</summary>
-public readonly record struct Refusal(int Code, string Remark)
+internal readonly record struct Refusal(int Code, string Remark)
 {
     public const string SlaveRemark = SlaveRemarks.Refused;
 

@@ -1,9 +1,8 @@
 namespace RocketAspire.Broker.Tables;
 
 /// <summary>A table that slaves keep a copy of. Its JSON is the answer of the slaves' requests and the content of its file alike.</summary>
-public interface IReplicatedTable
+internal interface IReplicatedTable
 {
-    /// <summary>The file's name under config/, such as topics.json.</summary>
     string FileName { get; }
 
     /// <summary>The whole table as Apache writes it.</summary>
@@ -23,7 +22,7 @@ public interface IReplicatedTable
 }
 
 /// <summary>The four tables that slaves copy (requests 21, 201, 43, 45).</summary>
-public sealed record ReplicatedTables(
+internal sealed record ReplicatedTables(
     TopicConfigTable Topics,
     SubscriptionGroupTable Groups,
     ConsumerOffsetTable ConsumerOffsets,

@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tables;
 
@@ -10,7 +9,7 @@ namespace RocketAspire.Broker.Tables;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/subscription/SubscriptionGroupManager.java
 /// </remarks>
-public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig>
+internal sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig>
 {
     private const string SystemPrefix = "CID_RMQ_SYS_";
 
@@ -40,7 +39,6 @@ public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig
 
     public override string FileName => "subscriptionGroup.json";
 
-    /// <summary>Whether the group belongs to RocketMQ itself.</summary>
     public static bool IsSystem(string group) => SystemGroups.Contains(group) || group.StartsWith(SystemPrefix, StringComparison.Ordinal);
 
     /// <summary>

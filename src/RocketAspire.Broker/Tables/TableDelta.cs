@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Broker.Tables;
 
 /// <summary>One entry of a table: its JSON as the table writes it, or null when it is removed.</summary>
-public sealed record TableEntry(string Key, byte[]? Json);
+internal sealed record TableEntry(string Key, byte[]? Json);
 
 /// <summary>
 /// The values of some entries of a table at one moment. A delta holds states and not operations, so applying it again, or after older
@@ -12,14 +12,14 @@ public sealed record TableEntry(string Key, byte[]? Json);
 /// <param name="Table">The table's file name, such as topics.json.</param>
 /// <param name="Version">The table's version at that moment; null for tables that have none.</param>
 /// <param name="Entries">In any order, each key once; may be empty when only the version changed.</param>
-public sealed record TableDelta(string Table, DataVersion? Version, IReadOnlyList<TableEntry> Entries);
+internal sealed record TableDelta(string Table, DataVersion? Version, IReadOnlyList<TableEntry> Entries);
 
 /// <summary>A table whose changes can be taken entry by entry, to become records of the log.</summary>
 /// <remarks>
 /// It has three states. Initially, local changes are accepted and not tracked (master and slave). When open, they are accepted and tracked
 /// (a Raft leader). When closed, they are refused and only <see cref="Apply"/> changes the table (a follower).
 /// </remarks>
-public interface ILoggedTable : IReplicatedTable
+internal interface ILoggedTable : IReplicatedTable
 {
     /// <summary>Whether <see cref="TakeChanges"/> would give something. Read without a lock.</summary>
     bool HasChanges { get; }
@@ -36,7 +36,6 @@ public interface ILoggedTable : IReplicatedTable
     /// <summary>The entries that local changes touched since the last call, as they are now; null when there were none.</summary>
     TableDelta? TakeChanges();
 
-    /// <summary>Notes entries as changed, every one when none is named.</summary>
     void Note(IEnumerable<string>? keys = null);
 
     /// <summary>These entries as they are now; those that don't exist as removed.</summary>
@@ -46,7 +45,6 @@ public interface ILoggedTable : IReplicatedTable
     void Apply(TableDelta delta);
 }
 
-/// <summary>What all tables need to read entries.</summary>
 internal static class TableDeltaEntries
 {
     /// <summary>False for what is no JSON object: it came from the log whole, so every node leaves the same entries out.</summary>

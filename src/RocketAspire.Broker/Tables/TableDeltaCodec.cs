@@ -6,7 +6,7 @@ namespace RocketAspire.Broker.Tables;
 /// A delta in a log, a bundle or a file: <c>{"remove":["key"],"set":{"key":value},"table":"topics.json","version":{…}}</c>.
 /// Values are those of the table's file; keys of offsets are <c>topic@group@queue</c> and the delay level.
 /// </summary>
-public static class TableDeltaCodec
+internal static class TableDeltaCodec
 {
     // What stands around the entries: brackets, names, the table's name and its version.
     private const int Frame = 256;
@@ -40,8 +40,7 @@ public static class TableDeltaCodec
         var json = new FastJsonWriter(quoteKeys: true);
         json.StartObject();
         json.Property("remove", delta.Entries.Where(static entry => entry.Json is null).Select(static entry => entry.Key));
-        json.Key("set");
-        json.StartObject();
+        json.StartObject("set");
         foreach (var (key, value) in delta.Entries)
         {
             if (value is not { } text) continue;

@@ -9,7 +9,7 @@ namespace RocketAspire.Broker.Tables;
 /// Keeps a table's file in step: changes are counted, and a processor that must not answer before a change is on disk waits here.
 /// </summary>
 /// <remarks>Waiters are combined into one write, which covers every change made before it began.</remarks>
-public sealed class TableFile : ITableCommit, IDisposable
+internal sealed class TableFile : ITableCommit, IDisposable
 {
     private static readonly TimeSpan LogSyncTimeout = TimeSpan.FromSeconds(5);
 

@@ -8,7 +8,7 @@ namespace RocketAspire.Broker.Tables;
 /// <summary>
 /// The files of the four tables: topics and groups are written when they change, offsets every few seconds and at the end.
 /// </summary>
-public sealed class TableFiles : IAsyncDisposable
+internal sealed class TableFiles : IAsyncDisposable
 {
     private readonly ITimer _offsetTimer;
     private readonly ITimer _delayTimer;
@@ -54,7 +54,6 @@ public sealed class TableFiles : IAsyncDisposable
 
     public TableFile DelayOffsets { get; }
 
-    /// <summary>The same files, as the commits that processors use.</summary>
     public TableCommits Commits => new(Topics, _groupChanges, ConsumerOffsets, DelayOffsets);
 
     public async Task LoadAsync(CancellationToken cancellationToken)

@@ -70,6 +70,5 @@ internal interface IPacedTable : IReplicatedTable
 {
     int Count { get; }
 
-    /// <summary>Counts the changes that must not wait.</summary>
     long UrgentChanges { get; }
 }

@@ -9,7 +9,7 @@ namespace RocketAspire.Broker.Tables;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/topic/TopicConfigManager.java
 /// </remarks>
-public sealed class TopicConfigTable : ConfigTable<TopicConfig>
+internal sealed class TopicConfigTable : ConfigTable<TopicConfig>
 {
     private const int ScheduleQueueCount = 18;
     private const int BenchmarkQueueCount = 1024;
@@ -37,7 +37,6 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
     /// <summary>A topic that belongs to RocketMQ or to this broker itself: never created, changed or deleted by request.</summary>
     public bool IsSystem(string topic) => TopicNames.IsSystem(topic) || _ownSystemTopics.Contains(topic);
 
-    /// <summary>RocketMQ's system topics and this broker's own.</summary>
     public SortedSet<string> SystemNames() => new([.. TopicNames.System, .. _ownSystemTopics], StringComparer.Ordinal);
 
     public TopicConfig? Find(string topic) => Get(topic);
@@ -185,7 +184,6 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
         RaiseChanged();
     }
 
-    /// <summary>All topics with the version they stand at.</summary>
     public TopicConfigAndVersion Snapshot()
     {
         lock (Gate)

@@ -6,7 +6,6 @@ internal sealed class UnsavedKeys
     // The number of each key's last change.
     private readonly Dictionary<string, long> _keys = new(StringComparer.Ordinal);
 
-    /// <summary>The number of the last change.</summary>
     public long Last { get; private set; }
 
     public IReadOnlyCollection<string> Keys => _keys.Keys;

@@ -6,7 +6,6 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Timers;
 
 /// <summary>Delivers what waits in an internal topic: steps, and sleeps until the next message is due or one arrives.</summary>
-/// <param name="store">Announces new messages.</param>
 /// <param name="what">What it does, for the log: "Delivering timed messages".</param>
 /// <param name="step">Delivers what is due, and returns the time until the next message is due.</param>
 /// <param name="logger">Logs failed steps, which are retried after a second.</param>

@@ -13,17 +13,12 @@ namespace RocketAspire.Broker.Timers;
 /// Source: TimerMetricsSerializeWrapper of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/store/src/main/java/org/apache/rocketmq/store/timer/TimerMetrics.java
 /// </remarks>
-internal sealed class GetTimerMetricsProcessor : IRequestProcessor
+internal sealed class GetTimerMetricsProcessor() : ImmediateProcessor(RequestCode.GetTimerMetrics)
 {
     private readonly byte[] _none = Encode();
 
-    public int Code => RequestCode.GetTimerMetrics;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => new(request.CreateResponse(ResponseCode.Success, body: _none));
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request) =>
+        request.CreateResponse(ResponseCode.Success, body: _none);
 
     private static byte[] Encode()
     {
@@ -31,8 +26,7 @@ internal sealed class GetTimerMetricsProcessor : IRequestProcessor
         json.StartObject();
         json.Key("dataVersion");
         DataVersion.Zero.Write(json);
-        json.Key("timingCount");
-        json.StartObject();
+        json.StartObject("timingCount");
         json.EndObject();
         json.EndObject();
         return json.ToArray();

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Messages;
-
 namespace RocketAspire.Broker.Timers;
 
 /// <summary>A part of the broker that takes the due messages of one topic, in place of that topic's queues.</summary>

@@ -21,21 +21,13 @@ internal sealed class RecallMessageProcessor(
     BrokerAddress address,
     LiveOptions liveOptions,
     TimeProvider time
-) : IRequestProcessor
+) : HeaderProcessor<RecallMessageRequestHeader>(RequestCode.RecallMessage)
 {
     private const string NotAvailable = "recall failed, broker service not available";
 
-    public int Code => RequestCode.RecallMessage;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, RecallMessageRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<RecallMessageRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (Check(header, out var handle) is { } refusal) return request.CreateResponse(refusal.Code, refusal.Remark);
         if (timers.Check(CreateRecord(connection, header, handle), out var record) is not null || record.Topic != TopicNames.Timer)
             return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");

@@ -20,7 +20,7 @@ namespace RocketAspire.Broker.Timers;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/schedule/ScheduleMessageService.java
 /// </remarks>
-public sealed class ScheduleMessageService : IAsyncDisposable
+internal sealed class ScheduleMessageService : IAsyncDisposable
 {
     private const int ReadCount = 32;
     private const int ReadBytes = 256 * 1024;

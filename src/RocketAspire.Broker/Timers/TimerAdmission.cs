@@ -3,7 +3,6 @@ using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Timers;
 
@@ -11,7 +10,7 @@ namespace RocketAspire.Broker.Timers;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/broker/src/main/java/org/apache/rocketmq/broker/util/HookUtils.java
 /// </remarks>
-public sealed class TimerAdmission(LiveOptions liveOptions, TimeProvider time)
+internal sealed class TimerAdmission(LiveOptions liveOptions, TimeProvider time)
 {
     /// <summary>The property of a waiting message that is never delivered: see <see cref="ReleaseRules.LosesTimedBatches"/>.</summary>
     public const string LostMark = "__TIMER_LOST";

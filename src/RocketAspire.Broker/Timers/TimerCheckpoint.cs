@@ -12,7 +12,7 @@ namespace RocketAspire.Broker.Timers;
 /// Source: encode of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/store/src/main/java/org/apache/rocketmq/store/timer/TimerCheckpoint.java
 /// </remarks>
-public sealed record TimerCheckpoint(long DeliveredUntilMs, long QueueOffset)
+internal sealed record TimerCheckpoint(long DeliveredUntilMs, long QueueOffset)
 {
     /// <summary>What a broker of Apache RocketMQ 5 left in the store's folder; null when none had it.</summary>
     public static TimerCheckpoint? Read(string configDirectory, IStorageDevice device)

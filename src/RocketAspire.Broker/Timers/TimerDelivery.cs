@@ -21,7 +21,6 @@ internal sealed class TimerDelivery(
     // The message whose failed delivery was logged last.
     private long _logged = -1;
 
-    /// <summary>Set before the first delivery.</summary>
     public ITimedReceiver? Receiver { get; set; }
 
     /// <summary>The keys (topic+UNIQ_KEY) that the recalls among these messages name.</summary>

@@ -21,7 +21,7 @@ namespace RocketAspire.Broker.Timers;
 /// each thousand.
 /// </para>
 /// </remarks>
-public sealed class TimerMessageService : IAsyncDisposable
+internal sealed class TimerMessageService : IAsyncDisposable
 {
     private const int ReadCount = 4096;
 
@@ -67,10 +67,8 @@ public sealed class TimerMessageService : IAsyncDisposable
     /// <summary>Messages that wait, as far as this broker knows.</summary>
     public long Waiting => _wheel.Waiting;
 
-    /// <summary>By how much delivery lags.</summary>
     public long BehindSeconds => BehindMs / 1000;
 
-    /// <summary>The same in milliseconds.</summary>
     public long BehindMs => Math.Max(0, Now() - Volatile.Read(ref _delivering));
 
     /// <summary>Messages in the queue of which this broker doesn't know yet; 0 while it doesn't deliver.</summary>

@@ -10,12 +10,8 @@ namespace RocketAspire.Broker.Timers;
 /// <param name="Seen">The queue's end as known at that time. Later entries may be due earlier, and are not delivered yet.</param>
 /// <param name="Low">Nothing before this place of the queue waits any more.</param>
 /// <remarks>
-/// <para>
 /// Body: int64 due, int64 offset, int64 seen, int64 low; then due, offset and seen of each of <see cref="Ahead"/>; big-endian.
-/// </para>
-/// <para>
-/// Apache's broker reads none of these records. Version 0.1.0 skips one with earlier progress in <c>Ahead</c>, and so repeats messages.
-/// </para>
+/// Apache's broker reads none of these records.
 /// </remarks>
 internal readonly record struct TimerProgress(long Due, long Offset, long Seen, long Low)
 {

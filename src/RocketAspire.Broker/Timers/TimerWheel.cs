@@ -115,7 +115,6 @@ internal sealed class TimerWheel
     }
 
     /// <summary>Notes that messages were delivered or recalled, and returns the progress to record.</summary>
-    /// <param name="due">When they were due.</param>
     /// <param name="offset">Place of the last one.</param>
     public TimerProgress Delivered(long due, long offset, int count)
     {

@@ -21,7 +21,7 @@ internal sealed class DeleteTopicInBrokerListProcessor(TopicChanges admin, ILogg
         CancellationToken cancellationToken
     )
     {
-        if (request.Read(TopicDeletionList.Decode, out var body, ResponseCode.InvalidParameter) is { } unreadable) return unreadable;
+        if (request.Read(TopicList.Decode, out var body, ResponseCode.InvalidParameter) is { } unreadable) return unreadable;
         foreach (var topic in body.Topics)
             if (admin.WhyNotDeletable(topic) is { } refusal) return request.CreateResponse(refusal.Code, refusal.Remark);
         foreach (var topic in body.Topics)

@@ -10,19 +10,12 @@ namespace RocketAspire.Broker.Topics;
 /// DELETE_TOPIC_IN_BROKER (215): deletes the topic, its queues and all offsets in it. Its messages stay in the log until their files
 /// expire.
 /// </summary>
-internal sealed class DeleteTopicInBrokerProcessor(TopicChanges admin, ILogger logger) : IRequestProcessor
+internal sealed class DeleteTopicInBrokerProcessor(TopicChanges admin, ILogger logger)
+    : HeaderProcessor<TopicRequestHeader>(RequestCode.DeleteTopicInBroker)
 {
-    public int Code => RequestCode.DeleteTopicInBroker;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, TopicRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<TopicRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (await admin.DeleteAsync(header.Topic, cancellationToken).ConfigureAwait(false) is { } refusal)
             return request.CreateResponse(refusal.Code, refusal.Remark);
         Log.TopicDeleted(logger, header.Topic, connection.RemoteAddress);

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;

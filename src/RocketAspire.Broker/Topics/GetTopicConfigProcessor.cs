@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -6,7 +5,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Topics;
 
-/// <summary>GET_TOPIC_CONFIG (351): one topic's settings.</summary>
 internal sealed class GetTopicConfigProcessor(TopicConfigTable topics) : ImmediateProcessor<TopicRequestHeader>(RequestCode.GetTopicConfig)
 {
     protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request, TopicRequestHeader header)

@@ -5,7 +5,6 @@ using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Topics;
 

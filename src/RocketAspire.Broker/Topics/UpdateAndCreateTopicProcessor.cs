@@ -12,19 +12,12 @@ namespace RocketAspire.Broker.Topics;
 /// UPDATE_AND_CREATE_TOPIC (17): creates a topic or changes its queues and permissions; answered when it is on disk and the name servers
 /// know.
 /// </summary>
-internal sealed class UpdateAndCreateTopicProcessor(TopicChanges admin, ILogger logger) : IRequestProcessor
+internal sealed class UpdateAndCreateTopicProcessor(TopicChanges admin, ILogger logger)
+    : HeaderProcessor<CreateTopicRequestHeader>(RequestCode.UpdateAndCreateTopic)
 {
-    public int Code => RequestCode.UpdateAndCreateTopic;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, CreateTopicRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<CreateTopicRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         // Readiness asks for it on any broker; ours has it from the start.
         if (header.Topic == TopicNames.Probe) return request.CreateResponse(ResponseCode.Success);
         if (TopicAttributes.TryParse(admin.ReadsFieldsOf5 ? header.Attributes : null, out var attributes) is { } wrong)

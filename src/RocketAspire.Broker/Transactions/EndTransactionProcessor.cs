@@ -17,21 +17,13 @@ namespace RocketAspire.Broker.Transactions;
 /// </remarks>
 internal sealed class EndTransactionProcessor(
     MessageStore store, MessageWriter writer, TransactionEnds ends, LiveOptions liveOptions, TimeProvider time, ILogger logger)
-    : IRequestProcessor
+    : HeaderProcessor<EndTransactionRequestHeader>(RequestCode.EndTransaction)
 {
     private readonly ReleaseRules _rules = liveOptions.Current.Rules;
 
-    public int Code => RequestCode.EndTransaction;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, EndTransactionRequestHeader header, CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<EndTransactionRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (liveOptions.IsSlave) return request.CreateResponse(ResponseCode.SlaveNotAvailable);
         if (!writer.AcceptsWrites(out var reason))
             return request.CreateResponse(ResponseCode.ServiceNotAvailable, "service not available now: " + reason);

@@ -23,7 +23,6 @@ internal static class HalfMessages
     /// <summary>The group whose offsets tell how far both queues have been looked through.</summary>
     public const string Group = "CID_RMQ_SYS_TRANS";
 
-    /// <summary>Half messages and their ends all go to this queue of their topics.</summary>
     public const int QueueId = 0;
 
     // The tag of an end's mark.
@@ -52,7 +51,6 @@ internal static class HalfMessages
         return Copy(message, TopicNames.TransHalf, QueueId, properties, message.SysFlag & ~MessageSysFlag.TransactionRollback, 0);
     }
 
-    /// <summary>The same message with its id repeated as <c>__transactionId__</c>.</summary>
     public static MessageRecord WithTransactionId(MessageRecord message)
     {
         if (MessageProperties.Get(message.Properties.Span, MessageProperties.UniqKey) is not { } id) return message;
@@ -147,7 +145,6 @@ internal static class HalfMessages
         }
     }
 
-    /// <summary>The topic that a half message is meant for; null when it names none.</summary>
     public static string? TopicOf(MessageRecord half) => MessageProperties.Get(half.Properties.Span, MessageProperties.RealTopic);
 
     /// <summary>The transaction's name in the broker's log: the id of its message, or else its offset in the half queue.</summary>
@@ -157,7 +154,6 @@ internal static class HalfMessages
     /// <summary>Place of the first half message of the same transaction.</summary>
     public static long OriginOf(MessageRecord half) => Number(half, MessageProperties.TransactionPreparedQueueOffset) ?? half.QueueOffset;
 
-    /// <summary>A property that holds a number; null when it is missing or holds none.</summary>
     public static long? Number(MessageRecord record, string property)
     {
         var text = MessageProperties.Find(record.Properties.Span, Encoding.ASCII.GetBytes(property));

@@ -9,21 +9,14 @@ namespace RocketAspire.Broker.Transactions;
 
 /// <summary>RESUME_CHECK_HALF_MESSAGE (323): puts a half message that was given up back among those that are asked about.</summary>
 internal sealed class ResumeCheckHalfMessageProcessor(MessageStore store, MessageWriter writer, TransactionTable transactions)
-    : IRequestProcessor
+    : HeaderProcessor<ResumeCheckHalfMessageRequestHeader>(RequestCode.ResumeCheckHalfMessage)
 {
     private const string Failed = "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed";
 
-    public int Code => RequestCode.ResumeCheckHalfMessage;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, ResumeCheckHalfMessageRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<ResumeCheckHalfMessageRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
-
         if (header.MsgId is null || !MessageId.TryParse(header.MsgId, out _, out var offset))
             return request.CreateResponse(ResponseCode.SystemError, $"{Failed}: {header.MsgId} is no message id");
 

@@ -48,7 +48,6 @@ internal sealed class TransactionCheckService : IAsyncDisposable
         _logger = logger;
     }
 
-    /// <summary>What is known of the open transactions.</summary>
     public TransactionTable Table => _round.Table;
 
     public void Start()
@@ -63,7 +62,6 @@ internal sealed class TransactionCheckService : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins the next round at once.</summary>
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
     /// <summary>Runs a round, and says whether it asked a producer. It never completes when the service stops first.</summary>

@@ -64,7 +64,6 @@ internal sealed class TransactionTable
         lock (_gate) Clear(-1);
     }
 
-    /// <summary>A half message was stored that begins a transaction.</summary>
     public void Began(int term, long half, string topic)
     {
         lock (_gate)

@@ -49,7 +49,6 @@ internal sealed class DeletedTopics(MessageStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Whether the topic for which a stored message waits was deleted after it.</summary>
     public bool IsVoid(MessageRecord waiting)
     {
         lock (_gate)

@@ -1,6 +1,5 @@
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Writing;

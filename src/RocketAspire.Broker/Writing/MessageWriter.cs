@@ -6,7 +6,6 @@ using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Writing;
@@ -15,7 +14,7 @@ namespace RocketAspire.Broker.Writing;
 /// Appends messages to the log and waits until they are as safe as the settings promise. Every message enters here: sends, send-backs,
 /// delayed deliveries.
 /// </summary>
-public sealed class MessageWriter(
+internal sealed class MessageWriter(
     MessageStore store, IReplicatedWrites replication, LiveOptions liveOptions, Measurements measurements, DiskGauge disk,
     TimeProvider time, ILogger logger)
 {
@@ -28,7 +27,6 @@ public sealed class MessageWriter(
     private readonly StoredAnswer _answer =
         new(new FlushWaiters(store, liveOptions, time), replication, liveOptions, measurements.Counters, time, logger);
 
-    /// <summary>Moves waiting messages on, unless their topic was deleted.</summary>
     internal DeletedTopics Deleted { get; } = new(store, time);
 
     /// <inheritdoc cref="IReplicatedWrites.NeverAcceptsWrites"/>

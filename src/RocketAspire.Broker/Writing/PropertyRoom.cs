@@ -69,7 +69,6 @@ internal static class PropertyRoom
         return [.. properties.AsSpan(0, start), .. properties.AsSpan(Math.Min(properties.Length, start + length + 1))];
     }
 
-    /// <summary>Whether the broker needs the property to deliver the message.</summary>
     private static bool IsNeeded(ReadOnlySpan<byte> name) =>
         name.StartsWith("INNER_MULTI_"u8) || name.StartsWith("REAL_"u8) || name.StartsWith("TRAN"u8) || name.StartsWith("__"u8)
         || name.SequenceEqual("UNIQ_KEY"u8) || name.SequenceEqual("PGROUP"u8) || name.SequenceEqual("TAGS"u8)

@@ -3,7 +3,6 @@ using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Writing;

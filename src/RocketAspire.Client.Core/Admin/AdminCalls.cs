@@ -4,11 +4,9 @@ using System.Text;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Admin;
 
-/// <summary>Sends the requests of <see cref="RocketMQAdmin"/> to one broker or to several.</summary>
 internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scope)
 {
     public SilentNodes Silent { get; } = new(Connection.Options.Time);
@@ -63,7 +61,6 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     }
 
     /// <summary>Returns the view for what each node stores by itself. A missing slave of an expected group is a gap here too.</summary>
-    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public async Task<BrokerView> AllNodesAsync(CancellationToken cancellationToken)
     {
         var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -86,7 +83,6 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public async Task<BrokerView> HoldersAsync(string topic, CancellationToken cancellationToken) =>
         (await Views.OfTopicAsync(topic, cancellationToken).ConfigureAwait(false)).View;
 
-    /// <exception cref="RocketMQResponseException">The response contains no offset.</exception>
     public static long Offset(string address, int code, RemotingCommand answer) =>
         long.TryParse(answer.ExtFields["offset"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var offset)
             ? offset
@@ -144,7 +140,6 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public Task<IReadOnlyList<T>> FromEachNodeAsync<T>(IEnumerable<BrokerEndpoint> nodes, Func<BrokerEndpoint, Task<T>> ask) =>
         FromGroupsAsync(nodes.Chunk(1), ask);
 
-    /// <summary>Tells the caller of a read what its result lacks.</summary>
     public void Report(IEnumerable<ClusterGap> gaps)
     {
         foreach (var gap in gaps)
@@ -165,7 +160,6 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public List<BrokerEndpoint> SilentLast(IEnumerable<BrokerEndpoint> nodes) =>
         [.. nodes.OrderBy(node => Silent.Why(node.Address) is not null)];
 
-    /// <returns>Null when the node has made the change.</returns>
     private static async Task<Exception?> TryAsync(Func<string, Task> make, string address)
     {
         try

@@ -1,8 +1,5 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Admin;
 
-/// <summary>Finds the brokers for a producer or consumer that has no route to them yet.</summary>
 internal static class AllBrokers
 {
     /// <summary>Returns the brokers. When the node refuses, as a proxy does, it returns null and that node's address.</summary>

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Admin;
 
 /// <summary>A broker group that a change can't reach, and whose part of an answer is missing or may be out of date.</summary>
@@ -15,7 +13,6 @@ internal sealed record ClusterGap(string Group, Exception Reason, bool HasStandI
     /// <summary>Whether only one node is missing, for what each node stores by itself.</summary>
     public bool LacksOneNode { get; init; }
 
-    /// <summary>The address of that node; null when it isn't registered.</summary>
     public string? Node { get; init; }
 
     public bool IsWholeGroup => !HasStandIn && !LacksOneNode;
@@ -46,11 +43,9 @@ internal sealed record BrokerView(IReadOnlyList<BrokerEndpoint> Nodes, IReadOnly
 
     public IReadOnlyList<BrokerEndpoint> Masters => [.. Nodes.Where(static node => node.IsMaster)];
 
-    /// <summary>The names of the registered groups and of the missing ones.</summary>
     public IEnumerable<string> Groups => Nodes.Select(static node => node.BrokerName)
         .Union(Gaps.Select(static gap => gap.Group).Where(static name => name != ClusterGap.AllGroups)).Order(StringComparer.Ordinal);
 
-    /// <summary>Returns the part of the view that concerns these groups.</summary>
     public BrokerView Only(IReadOnlyCollection<string> groups) =>
         new([.. Nodes.Where(node => groups.Contains(node.BrokerName))], [.. Gaps.Where(gap => groups.Contains(gap.Group))]);
 

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Admin;
 
 /// <summary>Removes other clusters from the answers of name servers that several clusters share.</summary>

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
@@ -21,7 +20,6 @@ internal sealed class GroupRoles(RocketMQConnection connection, bool asksBrokers
         Master,
     }
 
-    /// <summary>Returns each node of the group, the master first.</summary>
     public async Task<IReadOnlyList<BrokerEndpoint>> NodesAsync(IReadOnlyList<BrokerData> entries, CancellationToken cancellationToken)
     {
         var nodes = entries

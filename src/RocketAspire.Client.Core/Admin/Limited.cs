@@ -5,8 +5,6 @@ namespace RocketAspire.Client.Admin;
 /// A caller could overlook a flag beside a list. Public searches return plain lists, and log a warning. Brokers don't report a cut, so a
 /// full answer counts as cut: 64 messages by key, 32 by id. A broker whose settings lower these limits cuts unnoticed.
 /// </remarks>
-/// <param name="found">The items within the limit.</param>
-/// <param name="reachedLimit">More items may exist.</param>
 internal sealed class Limited<T>(IReadOnlyList<T> found, bool reachedLimit)
 {
     private readonly IReadOnlyList<T> _items = found;
@@ -20,7 +18,6 @@ internal sealed class Limited<T>(IReadOnlyList<T> found, bool reachedLimit)
 
     public void Deconstruct(out IReadOnlyList<T> items, out bool isCut) => (items, isCut) = (_items, _isCut);
 
-    /// <param name="onCut">Tells the user that items may be missing.</param>
     public IReadOnlyList<T> Read(Action onCut)
     {
         if (_isCut) onCut();

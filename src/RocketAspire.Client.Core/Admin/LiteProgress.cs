@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Client.Admin;
 
@@ -80,7 +79,7 @@ internal sealed class LiteProgress(AdminCalls calls, string address, IReadOnlyDi
         // Messages may have arrived between the two requests.
         var end = Math.Max(lite.Backlog, queues.Sum(static row => row.Value.BrokerOffset));
         var sum = KeyValuePair.Create(
-            new WireQueue(parent, queues[0].Key.BrokerName, AllQueues), new ConsumeOffset(end, end - lite.Backlog, lite.OldestAt));
+            new MessageQueue(parent, queues[0].Key.BrokerName, AllQueues), new ConsumeOffset(end, end - lite.Backlog, lite.OldestAt));
         var others = stats.Queues.Where(row => row.Key.Topic != parent && !LiteTopics.IsQueue(row.Key.Topic));
         return new([.. others, sum], Math.Max(stats.ConsumeTps, ofParent.ConsumeTps));
     }

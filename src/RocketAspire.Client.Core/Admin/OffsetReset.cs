@@ -3,7 +3,6 @@ using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Client.Admin;
 
@@ -15,9 +14,8 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
         new(topic, group, time is { } at ? Math.Max(0, at.ToUnixTimeMilliseconds()) : -1, maySkip);
 
     /// <summary>The new offset of each queue so far.</summary>
-    public Dictionary<WireQueue, long> Offsets { get; } = [];
+    public Dictionary<MessageQueue, long> Offsets { get; } = [];
 
-    /// <summary>Resets the queues of one master.</summary>
     public async Task RunAsync(string address, CancellationToken cancellationToken)
     {
         if (!maySkip && await IgnoresDirectionAsync(address, cancellationToken).ConfigureAwait(false))
@@ -44,9 +42,8 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
         }
     }
 
-    /// <summary>Moves one queue to an offset.</summary>
     /// <param name="asksBroker">The broker resets single queues. Otherwise, the group must have no clients.</param>
-    public async Task SetAsync(string address, WireQueue queue, long offset, bool asksBroker, CancellationToken cancellationToken)
+    public async Task SetAsync(string address, MessageQueue queue, long offset, bool asksBroker, CancellationToken cancellationToken)
     {
         var single = _header with { QueueId = queue.QueueId, Offset = offset };
         if (asksBroker && await TryAskAsync(address, single, cancellationToken).ConfigureAwait(false)) return;
@@ -79,11 +76,11 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
         return await calls.DemandAsync(address, RequestCode.GetConsumeStats, request, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<List<(WireQueue Queue, long Current, long Target)>> TargetsAsync(
+    private async Task<List<(MessageQueue Queue, long Current, long Target)>> TargetsAsync(
         string address, RemotingCommand stats, CancellationToken cancellationToken)
     {
         var table = ResponseBody.Read(address, RequestCode.GetConsumeStats, stats, ConsumeStats.Decode);
-        List<(WireQueue, long, long)> targets = [];
+        List<(MessageQueue, long, long)> targets = [];
         foreach (var (queue, place) in table.Queues.Where(pair => pair.Key.Topic == topic))
         {
             var target = place.BrokerOffset;
@@ -101,7 +98,7 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
         return targets;
     }
 
-    private async Task StoreAsync(string address, WireQueue queue, long offset, CancellationToken cancellationToken)
+    private async Task StoreAsync(string address, MessageQueue queue, long offset, CancellationToken cancellationToken)
     {
         var fields = new UpdateConsumerOffsetRequestHeader(group, topic, queue.QueueId, offset).ToExtFields();
         await calls.DemandAsync(address, RequestCode.UpdateConsumerOffset, fields, cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Admin;
 
@@ -10,7 +9,7 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
     private const int MostMessages = 32;
     private const long BatchBytes = 1024 * 1024;
 
-    private MessagePuller _puller = new(calls.Connection, GroupNames.Tools);
+    private readonly MessagePuller _puller = new(calls.Connection, GroupNames.Tools);
 
     public async IAsyncEnumerable<MessageRecord> ScanAsync(TopicScan scan, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -79,7 +78,8 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
         {
             while (queue.Left > 0)
             {
-                var pulled = await PullAsync(queue.Address, queue.Topic, queue.QueueId, queue.From, queue.Batch, cancellationToken)
+                var pulled = await _puller
+                    .PullAsync(queue.Address, queue.Topic, queue.QueueId, queue.From, queue.Batch, cancellationToken: cancellationToken)
                     .ConfigureAwait(false);
                 var messages = pulled.Messages.Where(message => message.QueueOffset < queue.To).ToList();
                 queue.Learn(messages);
@@ -125,7 +125,8 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
         for (var at = start; at < end;)
         {
             // A broker returns fewer messages than requested when they are large.
-            var pulled = await PullAsync(queue.Address, queue.Topic, queue.QueueId, at, (int)(end - at), cancellationToken)
+            var pulled = await _puller
+                .PullAsync(queue.Address, queue.Topic, queue.QueueId, at, (int)(end - at), cancellationToken: cancellationToken)
                 .ConfigureAwait(false);
             messages.AddRange(pulled.Messages.Where(message => message.QueueOffset < end));
             if (pulled.NextBeginOffset <= at) break;
@@ -166,33 +167,6 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
         {
             var size = messages.Count == 0 ? 1 : Math.Max(1, messages.Sum(static message => (long)message.TotalSize) / messages.Count);
             Batch = (int)Math.Clamp(BatchBytes / size, 1, MostMessages);
-        }
-    }
-
-    private async ValueTask<PullResult> PullAsync(
-        string address, string topic, int queueId, long from, int messages, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _puller.PullAsync(address, topic, queueId, from, messages, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (RocketMQResponseException e) when (e.Code is ResponseCode.NoPermission or ResponseCode.SystemError)
-        {
-            // Accounts may be limited to the group with which earlier versions searched. ACL 1.0 refuses with SystemError.
-            var former = new MessagePuller(calls.Connection);
-            try
-            {
-                var pulled = await former.PullAsync(address, topic, queueId, from, messages, cancellationToken: cancellationToken)
-                    .ConfigureAwait(false);
-                _puller = former;
-                return pulled;
-            }
-            catch (RocketMQResponseException)
-            {
-                // It would name a group that the account was never meant to use.
-                throw e;
-            }
         }
     }
 }

@@ -3,7 +3,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Callbacks;
 
-/// <summary>The table of requests that brokers send to clients.</summary>
 internal static class ClientCallbacks
 {
     public static IReadOnlyList<IRequestProcessor> Create(ClientGroups groups, PendingReplies replies, ILogger logger) =>

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Callbacks;
@@ -6,32 +8,30 @@ namespace RocketAspire.Client.Callbacks;
 /// <summary>The producers and consumers of one client, at most one of each per group.</summary>
 internal sealed class ClientGroups
 {
-    private readonly ConcurrentDictionary<string, IProducerMember> _producers = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, IConsumerMember> _consumers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, TransactionResolver> _producers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SessionMember> _consumers = new(StringComparer.Ordinal);
 
     public bool HasConsumers => !_consumers.IsEmpty;
 
     public bool IsEmpty => _consumers.IsEmpty && _producers.IsEmpty;
 
-    public IProducerMember? Producer(string group) => _producers.GetValueOrDefault(group);
+    public TransactionResolver? Producer(string group) => _producers.GetValueOrDefault(group);
 
-    public IConsumerMember? Consumer(string group) => _consumers.GetValueOrDefault(group);
+    public SessionMember? Consumer(string group) => _consumers.GetValueOrDefault(group);
 
-    /// <exception cref="InvalidOperationException">The client already has a producer of this group.</exception>
-    public void Add(IProducerMember producer)
+    public void Add(TransactionResolver producer)
     {
         if (!_producers.TryAdd(producer.Group, producer)) throw Duplicate("producer", producer.Group);
     }
 
-    /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
-    public void Add(IConsumerMember consumer)
+    public void Add(SessionMember consumer)
     {
         if (!_consumers.TryAdd(consumer.Group, consumer)) throw Duplicate("consumer", consumer.Group);
     }
 
-    public void Remove(IProducerMember producer) => _producers.TryRemove(new(producer.Group, producer));
+    public void Remove(TransactionResolver producer) => _producers.TryRemove(new(producer.Group, producer));
 
-    public void Remove(IConsumerMember consumer) => _consumers.TryRemove(new(consumer.Group, consumer));
+    public void Remove(SessionMember consumer) => _consumers.TryRemove(new(consumer.Group, consumer));
 
     public HeartbeatData Describe(string clientId) => new()
     {

@@ -20,7 +20,7 @@ internal sealed class GetConsumerStatusFromClientProcessor(ClientGroups groups) 
         if (!RequestHeader.TryRead<GetConsumerStatusRequestHeader>(request.ExtFields, out var header, out var problem))
             return new(request.CreateResponse(ResponseCode.SystemError, problem));
         var offsets = groups.Consumer(header.Group)?.Offsets(header.Topic) ?? new Dictionary<MessageQueue, long>();
-        var own = offsets.Select(static pair => KeyValuePair.Create(pair.Key.ToWire(), pair.Value)).ToList();
+        var own = offsets.ToList();
         return new(
             request.CreateResponse(
                 ResponseCode.Success,

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace RocketAspire.Client.Callbacks;
 
-/// <summary>Requests of this client that wait for their replies, by correlation id.</summary>
 internal sealed class PendingReplies(TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, TaskCompletionSource<RocketMQReceivedMessage>> _waiting = new(StringComparer.Ordinal);

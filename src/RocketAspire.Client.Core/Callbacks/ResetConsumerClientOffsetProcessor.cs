@@ -21,7 +21,7 @@ internal sealed class ResetConsumerClientOffsetProcessor(ClientGroups groups) : 
         if (groups.Consumer(header.Group) is not { } consumer) return null;
         var offsets = QueueOffsetsBody
             .Decode(request.Body.Span)
-            .Offsets.ToDictionary(static pair => MessageQueue.FromWire(pair.Key), static pair => pair.Value);
+            .Offsets.ToDictionary();
         await consumer.ResetOffsetsAsync(header.Topic, offsets, cancellationToken).ConfigureAwait(false);
         return null;
     }

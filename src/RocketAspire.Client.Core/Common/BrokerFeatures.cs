@@ -3,7 +3,6 @@ using RocketAspire.Protocol;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Common;
 
@@ -13,7 +12,6 @@ namespace RocketAspire.Client.Common;
 /// unknown and the message is sent.
 /// </remarks>
 /// <param name="proxies">Tells a proxy's own answers from a broker's.</param>
-/// <param name="ask">Sends a request with a timeout.</param>
 internal sealed class BrokerFeatures(
     ProxyDetector proxies, Func<string, RemotingCommand, TimeSpan, CancellationToken, ValueTask<RemotingCommand>> ask)
 {

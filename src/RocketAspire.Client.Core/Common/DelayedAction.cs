@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Common;
 
-/// <summary>Runs an action after a delay.</summary>
 internal static class DelayedAction
 {
     public static void Run(TimeProvider time, TimeSpan after, Action action) => _ = RunAsync(time, after, action);

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Common;
 

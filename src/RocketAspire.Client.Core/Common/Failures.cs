@@ -1,8 +1,5 @@
-using RocketAspire.Remoting;
-
 namespace RocketAspire.Client.Common;
 
-/// <summary>Classifies exceptions.</summary>
 internal static class Failures
 {
     /// <summary>The client couldn't connect to a broker or name server, or got no answer.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Common;
 

@@ -15,7 +15,6 @@ namespace RocketAspire.Client.Common;
 /// <param name="nameServers">The addresses that the application gave.</param>
 /// <param name="currentNameServer">Returns the one of them that answered last.</param>
 /// <param name="releases">Knows the old brokers, which would not answer the question.</param>
-/// <param name="ask">Sends a request to exactly one address.</param>
 internal sealed class ProxyDetector(
     IReadOnlyList<string> nameServers,
     Func<string> currentNameServer,

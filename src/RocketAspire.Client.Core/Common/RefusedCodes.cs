@@ -1,8 +1,5 @@
-using RocketAspire.Protocol.Remoting;
-
 namespace RocketAspire.Client.Common;
 
-/// <summary>Classifies refusals.</summary>
 internal static class RefusedCodes
 {
     /// <summary>The cause can pass by itself.</summary>

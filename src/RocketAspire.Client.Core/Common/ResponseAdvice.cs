@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Common;
 
-/// <summary>Maps response codes to advice for the user.</summary>
 internal static class ResponseAdvice
 {
     private const string ByReference =

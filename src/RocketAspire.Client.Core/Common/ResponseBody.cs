@@ -8,7 +8,6 @@ internal static class ResponseBody
 {
     public delegate T Decoder<out T>(ReadOnlySpan<byte> body);
 
-    /// <exception cref="RocketMQResponseException">The body can't be decoded.</exception>
     public static T Read<T>(string address, int requestCode, RemotingCommand answer, Decoder<T> decode)
     {
         try

@@ -1,6 +1,3 @@
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
-
 namespace RocketAspire.Client.Common;
 
 /// <summary>

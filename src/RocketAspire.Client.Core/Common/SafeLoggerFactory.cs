@@ -8,12 +8,7 @@ namespace RocketAspire.Client.Common;
 /// </summary>
 internal sealed class SafeLoggerFactory(ILoggerFactory factory) : ILoggerFactory
 {
-    private ILoggerFactory Inner => factory;
-
     public static ILoggerFactory Of(ILoggerFactory factory) => factory as SafeLoggerFactory ?? new SafeLoggerFactory(factory);
-
-    /// <summary>The application's own factory.</summary>
-    public static ILoggerFactory Unwrap(ILoggerFactory factory) => (factory as SafeLoggerFactory)?.Inner ?? factory;
 
     public ILogger CreateLogger(string categoryName) => new SafeLogger(factory.CreateLogger(categoryName));
 

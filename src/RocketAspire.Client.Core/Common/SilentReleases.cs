@@ -10,7 +10,6 @@ namespace RocketAspire.Client.Common;
 /// request that they don't know, so the caller would take a running node for a dead one.
 /// </summary>
 /// <param name="nameServers">The addresses that the application gave.</param>
-/// <param name="ask">Sends a request to exactly one address.</param>
 /// <remarks>
 /// By <c>AdminBrokerProcessor</c> and <c>DefaultRequestProcessor</c> at the tags of <c>https://github.com/apache/rocketmq</c>.
 /// </remarks>

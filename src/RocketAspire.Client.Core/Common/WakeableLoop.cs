@@ -16,7 +16,6 @@ internal sealed class WakeableLoop : IAsyncDisposable
     private Task _running = Task.CompletedTask;
     private int _disposed;
 
-    /// <param name="name">Names the task in the log.</param>
     /// <param name="work">Runs one round and returns the delay until the next one.</param>
     public WakeableLoop(string name, Func<CancellationToken, Task<TimeSpan>> work, TimeProvider time, ILogger logger)
     {
@@ -26,7 +25,6 @@ internal sealed class WakeableLoop : IAsyncDisposable
         _failures = new FailureLog(time, logger);
     }
 
-    /// <summary>Starts the loop; the first round runs after this delay or when the loop is woken.</summary>
     public void Start(TimeSpan first) => _running = Task.Run(() => RunAsync(first));
 
     public void Wake()

@@ -31,7 +31,6 @@ internal sealed class AssignedQueues(
 
     public ICollection<ConsumerQueue> All => _queues.Values;
 
-    /// <summary>The queues whose locks must be renewed.</summary>
     public IEnumerable<ConsumerQueue> Locked => _queues.Values.Union(_finishing.Keys).Where(static queue => queue.LockedAt != 0);
 
     public ConsumerQueue? Find(MessageQueue queue) => _queues.GetValueOrDefault(queue);
@@ -70,7 +69,6 @@ internal sealed class AssignedQueues(
         bool LacksLock(ConsumerQueue queue) => NeedsLock(queue) && queue.LockedAt == 0;
     }
 
-    /// <summary>The topics of the assigned queues.</summary>
     public IEnumerable<string> Topics => _queues.Keys.Select(static queue => queue.Topic).Distinct(StringComparer.Ordinal);
 
     /// <summary>
@@ -101,7 +99,6 @@ internal sealed class AssignedQueues(
     /// <summary>Completes when the progress of all removed queues has been persisted.</summary>
     public Task WhenReleasedAsync(CancellationToken cancellationToken) => Task.WhenAll(_releasing.Values).WaitAsync(cancellationToken);
 
-    /// <summary>Stops fetching and keeps the fetched messages.</summary>
     public void StopFetching()
     {
         foreach (var queue in _queues.Values) queue.IsPaused = true;
@@ -114,7 +111,6 @@ internal sealed class AssignedQueues(
         await Task.WhenAll(_fetching.Values).WaitAsync(limit, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Removes all queues, whose progress has been persisted.</summary>
     public async ValueTask DropAllAsync(TimeSpan limit, TimeProvider time)
     {
         var held = _queues.Values.ToList();

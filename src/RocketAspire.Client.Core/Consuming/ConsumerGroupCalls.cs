@@ -6,11 +6,9 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>The requests of a consumer group to brokers, except pulls.</summary>
 internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
 {
     /// <summary>Stands for an offset that a slave lacks. Slaves copy offsets late, so the master may have one.</summary>
@@ -21,7 +19,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
 
     public string Group => group;
 
-    /// <summary>Returns the present or next connection to a node.</summary>
     public NodeConnection ConnectionTo((string Address, long BrokerId) node) =>
         new(node.Address, node.BrokerId == BrokerData.MasterId, client.Connection.ClosingsOf(node.Address));
 
@@ -73,7 +70,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         return null;
     }
 
-    /// <summary>Returns a member's running info from any broker that it is connected to, or null.</summary>
     public async ValueTask<ConsumerRunningInfo?> RunningInfoAsync(string clientId, CancellationToken cancellationToken)
     {
         foreach (var broker in client.Routes.Brokers.Values)
@@ -88,7 +84,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         return null;
     }
 
-    /// <summary>Returns a member's running info from one broker, or null.</summary>
     public async ValueTask<ConsumerRunningInfo?> RunningInfoAsync(string address, string clientId, CancellationToken cancellationToken)
     {
         const int Code = RequestCode.GetConsumerRunningInfo;
@@ -106,7 +101,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     /// <summary>Returns the group's offset in a queue, -1 when the master has none, or <see cref="NotAtSlave"/>.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<long> QueryOffsetAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         (await QueryOffsetAsync(OffsetsOf(queue), queue, zeroInYoungQueue: true, cancellationToken).ConfigureAwait(false)).Offset;
 
@@ -115,7 +109,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// group has never read. Brokers before 5.0 can't leave it out, and the table that slaves copy contains only stored offsets. The 0
     /// stays when the account may not read this table, because messages must not be skipped.
     /// </summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<long> StoredOffsetAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
         var node = OffsetsOf(queue);
@@ -160,7 +153,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// Stores an offset at the broker. When that broker fails or is no longer the master, the offset goes to the broker that a new route
     /// names.
     /// </summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     /// <param name="needsMaster">True for a group that pops, whose offset has no effect at a slave.</param>
     /// <param name="tail">Lowers an offset that lies behind messages which the master has lost; null: the consumer has read none.</param>
     public async ValueTask UpdateOffsetAsync(
@@ -198,12 +190,9 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     /// <summary>Returns the offset after the queue's last message.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public ValueTask<long> MaxOffsetAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         BoundAsync(queue, RequestCode.GetMaxOffset, cancellationToken);
 
-    /// <summary>Returns the offset of the queue's oldest message.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public ValueTask<long> MinOffsetAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         BoundAsync(queue, RequestCode.GetMinOffset, cancellationToken);
 
@@ -226,7 +215,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     /// <summary>Returns the offset of the first message stored at that time or later.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<long> SearchOffsetAsync(MessageQueue queue, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var (address, timeMs) = (AnyOf(queue.BrokerName), time.ToUnixTimeMilliseconds());
@@ -241,7 +229,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
 
     /// <summary>Reads one message from an offset on. The pull doesn't change the group's progress.</summary>
     /// <param name="filter">Null: any message, whatever the group subscribes to.</param>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public ValueTask<PullResult> PullOneAsync(
         string address, MessageQueue queue, long offset, CancellationToken cancellationToken, SubscriptionData? filter = null)
     {
@@ -265,7 +252,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     /// <summary>Acquires or renews locks at one broker and returns the queues that are locked for this client.</summary>
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<HashSet<MessageQueue>> LockAsync(
         string brokerName,
         IReadOnlyCollection<MessageQueue> queues,
@@ -275,18 +261,17 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         var address = client.Routes.MasterOf(brokerName) ?? throw NoNode(brokerName);
         // Each topic would wait for a timeout, and hold up the queues of the other brokers.
         if (client.Heartbeats.HasJustTimedOut(address)) throw new RemotingConnectException(address, "it answers no heartbeats");
-        var body = new LockBatchBody(group, client.ClientId, [.. queues.Select(static queue => queue.ToWire())]).Encode();
+        var body = new LockBatchBody(group, client.ClientId, [.. queues]).Encode();
         var answer = await DemandAsync(address, RequestCode.LockBatchMq, new ExtFields().For(brokerName), body, cancellationToken)
             .ConfigureAwait(false);
         var locked = ResponseBody.Read(address, RequestCode.LockBatchMq, answer, LockedQueuesBody.Decode);
-        return [.. locked.Queues.Select(MessageQueue.FromWire)];
+        return [.. locked.Queues];
     }
 
-    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask UnlockAsync(string brokerName, IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
     {
         var address = client.Routes.MasterOf(brokerName) ?? throw NoNode(brokerName);
-        var body = new LockBatchBody(group, client.ClientId, [.. queues.Select(static queue => queue.ToWire())]).Encode();
+        var body = new LockBatchBody(group, client.ClientId, [.. queues]).Encode();
         await DemandAsync(address, RequestCode.UnlockBatchMq, new ExtFields().For(brokerName), body, cancellationToken)
             .ConfigureAwait(false);
     }

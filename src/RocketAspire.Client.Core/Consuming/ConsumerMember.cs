@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Answers the requests of brokers and tools about a consumer's assigned queues.</summary>
 internal sealed class ConsumerMember(ConsumerSession session, DirectHandler? direct, ILogger logger) : SessionMember(session, direct)
 {
     public override async ValueTask ResetOffsetsAsync(

@@ -4,7 +4,6 @@ namespace RocketAspire.Client.Consuming;
 /// One assigned queue with its fetched, unfinished messages in order. Its progress is the offset of the first unfinished message, even when
 /// later messages are finished. A dropped queue neither hands out messages nor changes its progress.
 /// </summary>
-/// <param name="queue">The queue's name.</param>
 /// <param name="pauses">The pauses of the consumer; null: it has none.</param>
 /// <param name="buffered">Counts the messages of all queues; null: the sum has no limit.</param>
 internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, BufferedBytes? buffered = null) : IDeliveryQueue
@@ -38,7 +37,6 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
     public bool IsDropped => Volatile.Read(ref _dropped);
 
-    /// <summary>Fetching is paused in this queue.</summary>
     public bool IsPaused { get; set; }
 
     /// <summary>The application has paused the consumer, the topic or the queue: it neither fetches nor hands out messages.</summary>
@@ -97,7 +95,6 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
     public void SetStarted() => _started.TrySetResult();
 
-    /// <summary>Sets the first offset, unless it is already set.</summary>
     public void Begin(long offset)
     {
         lock (_gate)
@@ -252,7 +249,6 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         }
     }
 
-    /// <summary>Stops fetching and handing out messages.</summary>
     public void Drop()
     {
         lock (_gate)

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
@@ -88,7 +86,7 @@ internal sealed class ConsumerSession : GroupSession
     public override IEnumerable<QueueGauge> Gauges => Queues.All.Select(static queue =>
         new QueueGauge(queue.Queue.Topic, $"{queue.Queue.BrokerName}:{queue.Queue.QueueId}", queue.Cached.Count, queue.Lag));
 
-    protected override IConsumerMember Member { get; }
+    protected override SessionMember Member { get; }
 
     protected override async Task WhenAssignedAsync(CancellationToken cancellationToken)
     {
@@ -119,7 +117,6 @@ internal sealed class ConsumerSession : GroupSession
         if (_claims is not null) await _claims.WithdrawAllAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Persists the progress, releases all queues and leaves the group.</summary>
     public async ValueTask LeaveAsync()
     {
         try
@@ -147,7 +144,6 @@ internal sealed class ConsumerSession : GroupSession
     public ValueTask<FailedCommit[]> PersistAsync(CancellationToken cancellationToken) =>
         Offsets.PersistAsync([.. Assignment], cancellationToken);
 
-    /// <summary>Sets the queue's progress to <paramref name="offset"/>, from where its next owner continues.</summary>
     public async ValueTask MoveAsync(ConsumerQueue queue, long offset, CancellationToken cancellationToken)
     {
         queue.Drop();

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Messages;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Consuming;
 

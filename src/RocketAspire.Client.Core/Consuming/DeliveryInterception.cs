@@ -3,7 +3,6 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>The interceptors of one handler call.</summary>
 internal sealed class DeliveryInterception
 {
     private readonly InterceptorChain<IDeliveryInterceptor> _chain;

@@ -30,8 +30,6 @@ internal sealed class DeliveryPool<TQueue>
     private volatile Worker[] _workers = [];
     private bool _isOverloaded;
 
-    /// <param name="options">How the consumer works.</param>
-    /// <param name="policy">Applies the handler's results.</param>
     /// <param name="overloadChanged">Called with true when hung handlers occupy all places, and with false when some of them have ended.</param>
     public DeliveryPool(
         RocketMQConsumerOptions options,
@@ -65,7 +63,6 @@ internal sealed class DeliveryPool<TQueue>
 
     private TimeSpan SweepInterval => TimeSpan.FromMilliseconds(Math.Clamp(_options.ConsumeTimeout.TotalMilliseconds / 10, 20, 60_000));
 
-    /// <summary>Schedules a delivery of the queue's messages.</summary>
     public void Offer(TQueue queue)
     {
         if (queue.TryBecomeReady()) _readyQueues.Add(queue);

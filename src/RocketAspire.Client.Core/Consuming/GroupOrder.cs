@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -62,7 +60,6 @@ internal abstract class GroupSession
 
     public ICollection<SubscriptionData> Subscriptions => _subscriptions.Values;
 
-    /// <summary>The queues that this member reads.</summary>
     public abstract IEnumerable<MessageQueue> Assignment { get; }
 
     /// <summary>For each queue or broker that this member reads: why it delivers nothing for a lasting cause, or null.</summary>
@@ -70,17 +67,13 @@ internal abstract class GroupSession
 
     public abstract IEnumerable<QueueGauge> Gauges { get; }
 
-    protected abstract IConsumerMember Member { get; }
+    protected abstract SessionMember Member { get; }
 
     public SubscriptionData? SubscriptionOf(string topic) => _subscriptions.GetValueOrDefault(topic);
 
     /// <summary>Whether a change of this topic's route can change what the member reads. Null: the brokers have changed.</summary>
     public bool IsConcernedBy(string? topic) => topic is null || _subscriptions.ContainsKey(topic);
 
-    /// <summary>Joins the group.</summary>
-    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
-    /// <exception cref="RocketMQResponseException">A broker doesn't support a subscription's filter.</exception>
-    /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
         if (Client.Scope is { } scope) await scope.JoiningAsync(this, cancellationToken).ConfigureAwait(false);
@@ -105,9 +98,6 @@ internal abstract class GroupSession
         ClientTelemetry.Add(this);
     }
 
-    /// <summary>Subscribes to further topics, or changes their filters.</summary>
-    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
-    /// <exception cref="RocketMQResponseException">A broker doesn't support the subscription's filter.</exception>
     public async ValueTask SubscribeAsync(IReadOnlyList<SubscriptionData> subscriptions, CancellationToken cancellationToken)
     {
         await PrepareAsync(subscriptions, cancellationToken).ConfigureAwait(false);
@@ -180,7 +170,6 @@ internal abstract class GroupSession
         Rebalance();
     }
 
-    /// <summary>Joins the group again.</summary>
     public async Task ResumeMembershipAsync()
     {
         Client.Groups.Add(Member);
@@ -189,13 +178,11 @@ internal abstract class GroupSession
     }
 
     /// <summary>Completes when this member knows its queues of all subscribed topics, and where it starts in each of them.</summary>
-    /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer stops.</exception>
     protected abstract Task WhenAssignedAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts the session's work, after the brokers know this member.</summary>
     protected abstract ValueTask BeginAsync(CancellationToken cancellationToken);
 
-    /// <summary>The topic's filter has changed, or its subscription has ended.</summary>
     protected abstract void OnSubscriptionChanged(string topic);
 
     /// <summary>Makes a broker check what the subscription needs.</summary>
@@ -203,7 +190,6 @@ internal abstract class GroupSession
     protected virtual ValueTask CheckAsync(SubscriptionData subscription, RoutedQueues? queues, CancellationToken cancellationToken) =>
         queues is null || subscription.IsTagType ? default : Calls.CheckAsync(queues, subscription, cancellationToken);
 
-    /// <summary>Tells the brokers that this member has gone.</summary>
     protected Task UnregisterAsync()
     {
         ClientTelemetry.Remove(this);

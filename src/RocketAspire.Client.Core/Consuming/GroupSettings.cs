@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
@@ -25,7 +24,6 @@ internal sealed class GroupSettings(RocketMQClient client, string group)
     public static bool IsRefusal(Exception failure) =>
         !Failures.IsTransient(failure) && failure is not RocketMQResponseException { Code: ResponseCode.SubscriptionGroupNotExist };
 
-    /// <exception cref="RocketMQResponseException">The node refused the request.</exception>
     public static async Task<SubscriptionGroupConfig> ReadAsync(RocketMQClient client, string group, string address)
     {
         const int Code = RequestCode.GetSubscriptiongroupConfig;

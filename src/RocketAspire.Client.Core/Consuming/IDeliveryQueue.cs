@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>The messages of one queue that wait for a handler.</summary>
 internal interface IDeliveryQueue
 {
     MessageQueue Queue { get; }
@@ -8,7 +7,6 @@ internal interface IDeliveryQueue
     /// <summary>Handlers get its messages one call at a time. A member that finds its group ordered replaces its queues.</summary>
     bool IsOrdered { get; }
 
-    /// <summary>The application has paused the consumer, the topic or the queue.</summary>
     bool IsPausedByConsumer { get; }
 
     /// <summary>Unix milliseconds, for the running info.</summary>
@@ -23,7 +21,6 @@ internal interface IDeliveryQueue
     /// </summary>
     List<RocketMQReceivedMessage> Take(int max, bool exclusively);
 
-    /// <summary>A handler call has ended.</summary>
     void Ended();
 
     /// <summary>Hands these messages out again, before all others.</summary>

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Applies a handler's result to its messages.</summary>
 internal interface IResultPolicy<TQueue>
     where TQueue : class, IDeliveryQueue
 {

@@ -8,7 +8,6 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 internal static class IgnoredOptions
 {
-    /// <exception cref="ArgumentException">The consumer would start elsewhere than at the given time.</exception>
     public static void CheckStart(ConsumeFromWhere? from, DateTimeOffset? time)
     {
         if (time is not null && from != ConsumeFromWhere.Timestamp)
@@ -21,7 +20,6 @@ internal static class IgnoredOptions
 
     public static bool SkipsOnPurpose(ConsumeFromWhere? from) => from is ConsumeFromWhere.Timestamp or ConsumeFromWhere.NewOnly;
 
-    /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public static void CheckStart(RocketMQConsumerOptions options)
     {
         CheckStart(options.ConsumeFromWhere, options.ConsumeFromTime);

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>The limits of the time for which a broker hides a popped message.</summary>
 internal static class InvisibleTimes
 {
     public static readonly TimeSpan Default = TimeSpan.FromSeconds(60);
@@ -11,7 +10,6 @@ internal static class InvisibleTimes
     /// <summary>The limit of Apache's proxy. It lies well within the limit of a broker's timer, which brings messages back.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromHours(12);
 
-    /// <exception cref="ArgumentOutOfRangeException">The time is outside the limits.</exception>
     public static TimeSpan Checked(TimeSpan time, string name) =>
         time >= Shortest && time <= Longest ? time : throw new ArgumentOutOfRangeException(name, time, "must be from 1 s to 12 h");
 }

@@ -24,7 +24,7 @@ internal sealed class LocalOffsetStore : IOffsetStore
         if (path is null) return;
         _file = new KeptFile(path);
         var read = _file.Read(static content => QueueOffsetsBody.Decode(content), out var damage);
-        foreach (var (queue, offset) in read?.Offsets ?? []) _noted[MessageQueue.FromWire(queue)] = offset;
+        foreach (var (queue, offset) in read?.Offsets ?? []) _noted[queue] = offset;
         if (damage is null) return;
         if (read is null) Log.OffsetFileLost(logger, path, damage);
         else Log.OffsetFileDamaged(logger, path, damage);
@@ -50,7 +50,7 @@ internal sealed class LocalOffsetStore : IOffsetStore
         // Sorting the dictionary itself throws when another thread adds a queue, so sort a snapshot.
         var noted = _noted.ToArray();
         var body = new QueueOffsetsBody([
-            .. noted.OrderBy(static pair => pair.Key).Select(static pair => KeyValuePair.Create(pair.Key.ToWire(), pair.Value)),
+            .. noted.OrderBy(static pair => pair.Key),
         ]).Encode(quoteKeys: false);
         await Task.Run(() => _file.Write(body), cancellationToken).ConfigureAwait(false);
         return [];

@@ -3,7 +3,6 @@ using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Calls the application's handler, notifies the observers and converts an exception into a result.</summary>
 internal sealed class MessageHandler(
     RocketMQClient client,
     RocketMQConsumerOptions options,
@@ -34,7 +33,7 @@ internal sealed class MessageHandler(
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null
-            : new DeliveryObservation(group, client.ClientId, messages, IsOrdered)
+            : new DeliveryObservation(group, client.ClientId, messages)
             {
                 Namespace = options.Namespace ?? "",
                 Model = options.MessageModel,

@@ -10,7 +10,6 @@ internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOpti
     private readonly RetryLimit _limit = new(client, group, options.MaxReconsumeTimes);
     private readonly RetryDelays _delays = new(client);
 
-    /// <summary>Returns the pause after a message has failed.</summary>
     /// <param name="retries">How often the message had come again before this failure.</param>
     public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) =>
         result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? GrowingPause.After(retries));

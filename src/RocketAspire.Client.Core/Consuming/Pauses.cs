@@ -12,7 +12,6 @@ internal sealed class Pauses
     private ImmutableHashSet<MessageQueue> _queues = [];
     private volatile bool _all;
 
-    /// <summary>The whole consumer is paused.</summary>
     public bool All
     {
         get => _all;

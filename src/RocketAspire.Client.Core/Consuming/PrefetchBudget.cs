@@ -21,7 +21,6 @@ internal sealed class PrefetchBudget(long limitBytes)
     /// <summary>What a consumer may hold even while the others have used up the budget.</summary>
     public long ShareBytes => limitBytes / Math.Max(1, Volatile.Read(ref _holders));
 
-    /// <summary>Notes the change of one consumer's bytes.</summary>
     public void Change(long before, long after)
     {
         Interlocked.Add(ref _total, after - before);

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Brings the messages of a member's assigned queues to its handler.</summary>
 internal sealed class QueueConsumption : IConsumption
 {
     private readonly ConsumerSession _session;

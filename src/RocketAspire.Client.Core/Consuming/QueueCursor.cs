@@ -18,8 +18,11 @@ internal sealed class QueueCursor(
     /// Returns the progress that a pull carries; -1: none. A slave would not forward it, and a master that may have lost the queue's tail
     /// must not store it.
     /// </summary>
-    public long TakeProgress(NodeConnection node) =>
-        settings.CommitsByPull && node.IsMaster && tail.IsValidAt(node) ? offsets.TakeForPull(queue.Queue) : -1;
+    public long TakeProgress(NodeConnection node)
+    {
+        var carriesProgress = settings.CommitsByPull && node.IsMaster && tail.IsValidAt(node);
+        return carriesProgress ? offsets.TakeForPull(queue.Queue) : -1;
+    }
 
     /// <summary>Sets the first offset: the group's progress, or for a new queue the configured start.</summary>
     public async ValueTask BeginAsync(CancellationToken cancellationToken)
@@ -28,7 +31,8 @@ internal sealed class QueueCursor(
         var offset = await CheckStartAsync(found, isStored, cancellationToken).ConfigureAwait(false);
         queue.Begin(offset);
         if (isStored) _storedStart = found;
-        if (offset != found)
+        var wasCorrected = offset != found;
+        if (wasCorrected)
         {
             NoteMove(offset);
             await PersistAsync(cancellationToken).ConfigureAwait(false);
@@ -36,11 +40,12 @@ internal sealed class QueueCursor(
         else if (!isStored && settings.NotesProgress)
         {
             // Stores the start, so that the queue's next owner continues here and not at the later end of the queue.
-            queue.Finish([], offsets);
+            NotePosition();
             if (settings.From != ConsumeFromWhere.FirstOffset) await PersistAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
+    /// <summary>Continues at the offset that a broker has named in place of the one that a pull asked for.</summary>
     public async ValueTask MoveAsync(long asked, long next, CancellationToken cancellationToken)
     {
         queue.Correct(asked, next);
@@ -54,10 +59,19 @@ internal sealed class QueueCursor(
     /// <summary>An application that commits by itself keeps its progress, unless that lies beyond the new offset.</summary>
     private void NoteMove(long next)
     {
-        var committed = offsets.Noted(queue.Queue) is >= 0 and var noted ? noted : _storedStart;
-        if (settings.NotesProgress) queue.Finish([], offsets);
-        else if (committed > next && !queue.IsDropped) offsets.Note(queue.Queue, next);
+        if (settings.NotesProgress)
+        {
+            NotePosition();
+            return;
+        }
+
+        var noted = offsets.Noted(queue.Queue);
+        var committed = noted >= 0 ? noted : _storedStart;
+        if (committed > next && !queue.IsDropped) offsets.Note(queue.Queue, next);
     }
+
+    /// <summary>Makes the queue's position the group's progress, without finishing a message.</summary>
+    private void NotePosition() => queue.Finish([], offsets);
 
     private ValueTask<FailedCommit[]> PersistAsync(CancellationToken cancellationToken) =>
         offsets.PersistAsync([queue.Queue], cancellationToken);

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Filters the messages of a pull by their tags, and buffers in their queue as many as the memory allows.</summary>
@@ -23,7 +21,6 @@ internal sealed class QueueIntake(
         buffered.Add(_reservedBytes);
     }
 
-    /// <summary>Ends the reservation, if there is one.</summary>
     public void Release()
     {
         buffered.Add(-_reservedBytes);

@@ -1,6 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Messages;
-
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>

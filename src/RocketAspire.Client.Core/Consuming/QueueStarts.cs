@@ -30,12 +30,7 @@ namespace RocketAspire.Client.Consuming;
 /// always wins over such a start, because no member can tell another one's later start from its progress.
 /// </para>
 /// </remarks>
-/// <param name="client">The client with the routes.</param>
-/// <param name="settings">The configured start.</param>
-/// <param name="offsets">The group's progress.</param>
-/// <param name="calls">The group's requests.</param>
 /// <param name="readsWholeTopics">False: the application selects single queues, so the other queues say nothing about one.</param>
-/// <param name="logger">Gets each start that passes over messages.</param>
 internal sealed class QueueStarts(
     RocketMQClient client, FetchSettings settings, IOffsetStore offsets, ConsumerGroupCalls calls, bool readsWholeTopics, ILogger logger)
 {
@@ -59,7 +54,6 @@ internal sealed class QueueStarts(
 
     private bool IsRemote => offsets is RemoteOffsetStore;
 
-    /// <summary>Notes the queues that a topic has at its first subscription.</summary>
     public void Subscribe(string topic, IReadOnlyList<MessageQueue> queues)
     {
         ConcurrentDictionary<MessageQueue, long> starts = [];
@@ -104,7 +98,6 @@ internal sealed class QueueStarts(
         return (offset, false);
     }
 
-    /// <summary>Logs how many messages wait at the queue's broker for a group that starts at the first one.</summary>
     public Task ReportWaitingAsync(MessageQueue queue)
     {
         if (!IsRemote || settings.From != ConsumeFromWhere.FirstOffset || PopTopics.IsRetry(queue.Topic)) return Task.CompletedTask;

@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;

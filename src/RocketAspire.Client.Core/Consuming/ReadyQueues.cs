@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>The line in which queues with messages wait for a worker.</summary>
 /// <remarks>
 /// It wakes one idle worker at a time, which wakes the next one if work is left. Slow handlers so get all workers, and quick ones don't pay
 /// for waking workers that would find nothing.

@@ -3,7 +3,6 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Stores the group's progress at the brokers.</summary>
 /// <remarks>
 /// While a group changes to or from pop, both kinds of members move the same offset, and each step back would bring the popping members all
 /// later messages again. So a member reads the stored progress before it writes its own, and leaves a later one alone. Its pulls commit an

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Knows how a broker can delay a retry: by a timer, or by one of its delay levels.</summary>
 /// <remarks>
 /// RocketMQ 5 rounds a delay up to its timer's precision. For a broker that doesn't reveal its levels, the client assumes Apache's
 /// defaults.

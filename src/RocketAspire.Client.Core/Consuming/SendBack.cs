@@ -85,7 +85,6 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         : TryAsync(message, result.DelayLevel, result.Action == ConsumeAction.DeadLetter, result.ReasonOr(error));
 
     /// <summary>False: no broker accepted the message.</summary>
-    /// <param name="message">The failed message.</param>
     /// <param name="delayLevel">The delay of the retry; 0: it grows with the retries.</param>
     /// <param name="deadLetter">True: no retry follows.</param>
     /// <param name="reason">Stored with a dead letter: with <paramref name="deadLetter"/>, or when the known retries are used up.</param>
@@ -122,7 +121,6 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     /// <summary>Puts a copy into the retry topic. False: its broker didn't, or would make it a dead letter because of a lock.</summary>
     /// <param name="count">The copy's number of failed deliveries.</param>
     /// <param name="limit">Above this count the broker makes the copy a dead letter, after the delay. Null: the group's setting.</param>
-    /// <param name="passes">See <see cref="SystemProperties.Passes"/>.</param>
     public async ValueTask<bool> TryCopyAsync(
         RocketMQReceivedMessage message, int count, TimeSpan delay = default, int? limit = int.MaxValue, int passes = 0)
     {

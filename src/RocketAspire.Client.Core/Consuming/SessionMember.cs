@@ -1,8 +1,6 @@
 using System.Globalization;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -12,8 +10,8 @@ internal delegate ValueTask<(ConsumeResult Result, Exception? Error)> DirectHand
     CancellationToken cancellationToken
 );
 
-/// <summary>Answers the requests of brokers and tools about a consumer's session.</summary>
-internal abstract class SessionMember(GroupSession session, DirectHandler? direct) : IConsumerMember
+/// <summary>Answers the requests of brokers and tools about a consumer.</summary>
+internal abstract class SessionMember(GroupSession session, DirectHandler? direct)
 {
     private readonly long _startedMs = session.Client.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -33,6 +31,7 @@ internal abstract class SessionMember(GroupSession session, DirectHandler? direc
         Subscriptions = [.. session.Subscriptions],
     };
 
+    /// <summary>A client joined or left the group. Must return without waiting.</summary>
     public void GroupChanged() => session.Rebalance();
 
     public abstract ValueTask ResetOffsetsAsync(
@@ -40,6 +39,7 @@ internal abstract class SessionMember(GroupSession session, DirectHandler? direc
 
     public virtual IReadOnlyDictionary<MessageQueue, long> Offsets(string topic) => new Dictionary<MessageQueue, long>();
 
+    /// <summary>Another member of an exclusive group has taken the Lite topic over. Must return without waiting.</summary>
     public virtual void LiteTopicLost(string liteTopic)
     {
     }
@@ -59,10 +59,11 @@ internal abstract class SessionMember(GroupSession session, DirectHandler? direc
                 [DuplicateIdWatch.Key] = session.Client.Number,
             },
             Subscriptions = [.. session.Subscriptions.OrderBy(static subscription => subscription.Topic, StringComparer.Ordinal)],
-            Queues = [.. QueueInfos().Select(static queue => KeyValuePair.Create(queue.Name.ToWire(), queue.Info))],
+            Queues = [.. QueueInfos().Select(static queue => KeyValuePair.Create(queue.Name, queue.Info))],
             Status = session.Counters.Read(),
         };
 
+    /// <returns>Null: this kind of consumer has no handler.</returns>
     public async ValueTask<ConsumeMessageDirectlyResult?> ConsumeDirectlyAsync(
         MessageRecord record,
         string brokerName,

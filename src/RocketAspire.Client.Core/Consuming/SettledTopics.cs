@@ -30,14 +30,12 @@ internal sealed class SettledTopics
         return topics;
     }
 
-    /// <summary>A rebalance has ended.</summary>
     public void EndRound() => Interlocked.Exchange(ref _round, CreateRound()).TrySetResult();
 
     /// <summary>The consumer stops, so that no rebalance follows.</summary>
     public void Cancel() => Volatile.Read(ref _round).TrySetCanceled();
 
     /// <summary>Completes when all these topics are settled.</summary>
-    /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer stops.</exception>
     public async Task WaitForAsync(Func<IEnumerable<string>> topics, CancellationToken cancellationToken)
     {
         while (true)

@@ -1,14 +1,11 @@
 using RocketAspire.Client.Messages;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
 
-/// <summary>Converts subscriptions into the brokers' format.</summary>
 internal static class SubscriptionBuilder
 {
     /// <summary>Builds the subscriptions, including the group's retry topic when there is one.</summary>
-    /// <exception cref="ArgumentException">There is no subscription, or a topic occurs twice.</exception>
     public static List<SubscriptionData> Build(IReadOnlyList<TopicSubscription> wanted, string? ns, string? retryGroup, TimeProvider time)
     {
         if (wanted.Count == 0) throw new ArgumentException("a consumer needs at least one subscription");

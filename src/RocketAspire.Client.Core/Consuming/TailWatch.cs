@@ -1,6 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -64,7 +62,6 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
         lock (_gate) return _position is null || (IsNotedAt(node) && calls.Lasts(node));
     }
 
-    /// <summary>How often <see cref="Interrupted"/> was called.</summary>
     public int Interruptions { get; private set; }
 
     /// <summary>A request has failed. Behind a proxy, that is the only sign of a broker's restart.</summary>

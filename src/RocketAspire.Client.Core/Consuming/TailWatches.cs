@@ -33,8 +33,6 @@ internal sealed class TailWatches(RocketMQClient client, ConsumerGroupCalls call
     }
 
     /// <summary>Returns those queues of other members in which this member must first read the messages that replace lost ones.</summary>
-    /// <param name="queues">All queues of a topic.</param>
-    /// <param name="own">Those that are allocated to this member.</param>
     /// <param name="findHeld">Returns a queue that this member still reads, or null.</param>
     public async ValueTask<List<MessageQueue>> ToRereadAsync(
         IEnumerable<MessageQueue> queues, IEnumerable<MessageQueue> own, Func<MessageQueue, ConsumerQueue?> findHeld,

@@ -6,7 +6,6 @@ using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Liveness;
 

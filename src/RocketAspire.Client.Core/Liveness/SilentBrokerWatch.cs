@@ -37,7 +37,6 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     // Brokers whose heartbeat timed out while this process may have been suspended.
     private readonly ConcurrentDictionary<string, bool> _suspected = new(StringComparer.Ordinal);
 
-    /// <param name="connection">The connections with the waiting requests.</param>
     /// <param name="routes">The routes, which show whether another broker has replaced a silent one.</param>
     /// <param name="heartbeat">Creates a heartbeat's body.</param>
     public SilentBrokerWatch(

@@ -25,6 +25,5 @@ internal sealed class StartSequence
         _running.Enqueue(step);
     }
 
-    /// <summary>Completes when all steps have ended.</summary>
     public Task EndAsync(CancellationToken cancellationToken) => Task.WhenAll(_running).WaitAsync(cancellationToken);
 }

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Messages;
 
-/// <summary>The properties that say where a dead letter came from, and why.</summary>
 /// <remarks>
 /// A reason is the handler's text, the error of deserialization, the last exception, the timeout, or the lack of a handler.
 /// </remarks>

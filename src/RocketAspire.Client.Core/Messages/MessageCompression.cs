@@ -5,7 +5,6 @@ using ZstdSharp;
 
 namespace RocketAspire.Client.Messages;
 
-/// <summary>Compresses and decompresses bodies according to the flags in a message's sysFlag.</summary>
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/compression
 /// </remarks>
@@ -27,8 +26,6 @@ internal static class MessageCompression
     public static (ReadOnlyMemory<byte> Body, int SysFlag) Shrink(ReadOnlyMemory<byte> body, CompressionType type = CompressionType.Zlib) =>
         Compress(body, type) is var (packed, sysFlag) && packed.Length < body.Length ? (packed, sysFlag) : (body, 0);
 
-    /// <exception cref="InvalidDataException">The body doesn't match its compression flags, or is too large after
-    /// decompression.</exception>
     public static ReadOnlyMemory<byte> Decompress(ReadOnlyMemory<byte> body, int sysFlag)
     {
         if ((sysFlag & MessageSysFlag.Compressed) == 0) return body;

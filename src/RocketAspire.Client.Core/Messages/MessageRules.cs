@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Messages;
 
-/// <summary>Validates messages and creates their wire properties.</summary>
 internal static class MessageRules
 {
     public const int MaxIdLength = 128;
@@ -40,7 +39,6 @@ internal static class MessageRules
     /// <summary>Whether a member of the message sets the property, or the client.</summary>
     public static bool IsReserved(string property) => Reserved.Contains(property);
 
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public static void Check(RocketMQMessage message, int maxBytes)
     {
         if (NameAdvice.WhyInvalidTopic(message.Topic) is { } reason) throw new ArgumentException(reason, nameof(message));
@@ -68,7 +66,6 @@ internal static class MessageRules
         : null;
 
     /// <summary>Like <see cref="Check"/>, and also refuses what applications must not send.</summary>
-    /// <exception cref="ArgumentException">Brokers don't accept such a message, or it uses a reserved topic or property.</exception>
     public static void CheckForProducer(RocketMQMessage message, int maxBytes)
     {
         Check(message, maxBytes);
@@ -103,7 +100,6 @@ internal static class MessageRules
         }
     }
 
-    /// <exception cref="ArgumentException">Messages can't have such a property.</exception>
     public static void CheckProperty(string name, string value)
     {
         if (WhyUnusable(name, value) is { } problem) throw new ArgumentException(problem, nameof(name));
@@ -136,7 +132,6 @@ internal static class MessageRules
         : null;
 
     /// <summary>Returns the properties in their wire order, in a list of the caller's own.</summary>
-    /// <exception cref="ArgumentException">A property is empty or contains a separator.</exception>
     public static List<KeyValuePair<string, string>> PropertiesOf(RocketMQMessage message, string id)
     {
         var own = message.Properties.Count;
@@ -166,8 +161,6 @@ internal static class MessageRules
         void AddNumber(string name, long value) => Add(name, value.ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Encodes the properties for a header.</summary>
-    /// <exception cref="ArgumentException">The properties exceed 32,767 bytes.</exception>
     public static string Text(List<KeyValuePair<string, string>> properties)
     {
         if (properties.Count == 0) return "";

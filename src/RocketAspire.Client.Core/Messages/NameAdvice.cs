@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Messages;
 
-/// <summary>Explains why the name of a topic or group is invalid, and suggests a valid one.</summary>
 internal static class NameAdvice
 {
     public static string? WhyInvalidTopic(string? topic) => WithAdvice(TopicNames.WhyInvalidTopic, topic);

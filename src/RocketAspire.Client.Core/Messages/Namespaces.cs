@@ -39,7 +39,6 @@ internal static class Namespaces
         return bare.StartsWith(ns + Separator, StringComparison.Ordinal) ? name : $"{prefix}{ns}{Separator}{bare}";
     }
 
-    /// <summary>Removes the namespace.</summary>
     public static string Unwrap(string? ns, string name)
     {
         if (string.IsNullOrEmpty(ns)) return name;

@@ -29,7 +29,6 @@ internal sealed class OutgoingMessage
     /// </summary>
     public required List<KeyValuePair<string, string>> Properties { get; init; }
 
-    /// <summary>The application's interceptors of this send; null: none.</summary>
     public SendInterception? Interception { get; init; }
 
     public int Flag { get; init; }
@@ -50,11 +49,9 @@ internal sealed class OutgoingMessage
     /// <summary>The copies that brokers have stored without an acknowledgement.</summary>
     public IReadOnlyList<SendResult> Abandoned { get; private set; } = [];
 
-    /// <summary>The request's code.</summary>
     public int Code => IsReply ? RequestCode.SendReplyMessageV2 : IsBatch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2;
 
     /// <summary>The message's size in a batch. Its properties don't change after the first call.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
     public int BatchBytes => _batchBytes > 0 ? _batchBytes : _batchBytes = BatchMessageCodec.Measure(Body.Length, Properties);
 
     public void Abandon(SendResult copy) => Abandoned = [.. Abandoned, copy];
@@ -62,8 +59,6 @@ internal sealed class OutgoingMessage
     /// <returns><see cref="BatchBytes"/>.</returns>
     public int WriteToBatch(Span<byte> destination) => BatchMessageCodec.Write(destination, Flag, Body.Span, Properties);
 
-    /// <summary>Creates the request for one attempt.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
     public RemotingCommand ToRequest(string group, MessageQueue queue, int newTopicQueues, RocketMQClientOptions options)
     {
         var header = new SendMessageRequestHeader

@@ -3,7 +3,6 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Messages;
 
-/// <summary>The interceptors of one send.</summary>
 internal sealed class SendInterception
 {
     private readonly InterceptorChain<ISendInterceptor> _chain;
@@ -12,10 +11,8 @@ internal sealed class SendInterception
     private SendInterception(IReadOnlyList<ISendInterceptor> interceptors, SendContext context, ILogger logger) =>
         (_chain, _context) = (new InterceptorChain<ISendInterceptor>(interceptors, logger), context);
 
-    /// <summary>The messages with the properties that interceptors have set.</summary>
     public IReadOnlyList<RocketMQMessage> Messages => _context.Messages;
 
-    /// <summary>Calls the interceptors before a send. Null: there are none.</summary>
     public static SendInterception? Begin(RocketMQProducerOptions options, IReadOnlyList<RocketMQMessage> messages, ILogger logger)
     {
         if (options.Interceptors.Count == 0) return null;

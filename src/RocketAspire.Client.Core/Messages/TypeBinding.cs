@@ -9,7 +9,6 @@ internal sealed record TypeBinding(Type Type, string Topic, string? Tag)
     private static readonly ConditionalWeakTable<Type, TypeBinding?> Known = [];
 
     /// <summary>Null: the type isn't bound.</summary>
-    /// <exception cref="ArgumentException">The attribute's topic or tag is invalid.</exception>
     public static TypeBinding? Of(Type? type) => type is null ? null : Known.GetValue(type, Read);
 
     private static TypeBinding? Read(Type type)

@@ -23,7 +23,6 @@ internal sealed class MemberNames
     }
 
     /// <param name="body">Valid JSON.</param>
-    /// <exception cref="JsonException">The body belongs to another type.</exception>
     public static void Check(ReadOnlySpan<byte> body, JsonTypeInfo info) => OfTypes.GetValue(info, Of)?.Check(body);
 
     /// <summary>Null: the type takes any names, or has no member that could get a value which nobody sent.</summary>

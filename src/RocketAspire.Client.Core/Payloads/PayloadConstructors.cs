@@ -17,7 +17,6 @@ internal static class PayloadConstructors
         info.CreateObject is not null
         || (!info.Type.IsAbstract && (IsUndescribed(info) || SelectedOf(info.Type)?.GetParameters().All(one => Binds(one, info)) == true));
 
-    /// <summary>Whether the constructor gets the member's value.</summary>
     public static bool IsArgument(JsonPropertyInfo member, JsonTypeInfo info) =>
         info.CreateObject is null && (IsUndescribed(info) || ParameterOf(member, info, SelectedOf(info.Type)) is not null);
 
@@ -61,7 +60,6 @@ internal static class PayloadConstructors
 
     private static bool IsUndescribed(JsonTypeInfo info) => info.Type.GetConstructors(PayloadMembers.Declared) is [];
 
-    /// <summary>The constructor that System.Text.Json calls.</summary>
     private static ConstructorInfo? SelectedOf(Type type) =>
         type.GetConstructors(PayloadMembers.Declared).FirstOrDefault(static one => one.IsDefined(typeof(JsonConstructorAttribute)))
         ?? type.GetConstructor(Type.EmptyTypes)

@@ -5,7 +5,6 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RocketAspire.Client.Payloads;
 
-/// <summary>Connects the members of a JSON contract with those of its type.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed member counts as computed.")]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed member counts as computed.")]
 internal static class PayloadMembers

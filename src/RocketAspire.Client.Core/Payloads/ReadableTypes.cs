@@ -4,7 +4,6 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RocketAspire.Client.Payloads;
 
-/// <summary>Finds, before the first message, a part of a payload's type that reading can't restore.</summary>
 internal static class ReadableTypes
 {
     /// <summary>Null: the type and all types that it declares can be read.</summary>

@@ -50,7 +50,6 @@ internal static class StoredValues
             || (IsCollection(field.FieldType) && IsCollection(property.PropertyType));
     }
 
-    /// <summary>The fields that hold the values of these members.</summary>
     public static IEnumerable<FieldInfo> FieldsOf(IEnumerable<JsonPropertyInfo> members, JsonTypeInfo info) => members
         .Select(member => PayloadMembers.Behind(member, info))
         .Select(static member => member is PropertyInfo property ? FieldOf(property) : member)

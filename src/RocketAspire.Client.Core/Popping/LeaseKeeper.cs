@@ -26,7 +26,6 @@ internal sealed class LeaseKeeper
 
     public void Add(PopLease lease) => _leases[lease] = true;
 
-    /// <summary>False: the keeper doesn't have the lease.</summary>
     public bool Remove(PopLease lease) => _leases.TryRemove(lease, out _);
 
     public ValueTask StopAsync() => _loop.DisposeAsync();

@@ -38,7 +38,6 @@ internal sealed class LiteTopicList
     private volatile string? _adding;
     private volatile SubscriptionGroupConfig? _settings;
 
-    /// <exception cref="ArgumentException">A name is invalid.</exception>
     public LiteTopicList(PopSession session, string parent, IEnumerable<string> first, bool ownsClient, ILogger logger)
     {
         (_session, _parent, _logger) = (session, parent, logger);
@@ -67,7 +66,6 @@ internal sealed class LiteTopicList
     /// <summary>
     /// Adds or removes a Lite topic. After a failure the list is unchanged, and the next repetition restores it everywhere.
     /// </summary>
-    /// <exception cref="ArgumentException">The name is invalid.</exception>
     public async Task ChangeAsync(string name, bool isWanted, CancellationToken cancellationToken)
     {
         Checked(name);

@@ -5,13 +5,9 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
-/// <summary>A popped message.</summary>
-/// <param name="Record">As the broker gave it.</param>
-/// <param name="Handle">By what it is acknowledged.</param>
 /// <param name="ReconsumeTimes">How often it was handed out before.</param>
 internal sealed record PoppedMessage(MessageRecord Record, ReceiptHandle Handle, int ReconsumeTimes);
 
-/// <summary>Makes each message's receipt from what a pop's answer tells.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/client/src/main/java/org/apache/rocketmq/client/impl/MQClientAPIImpl.java

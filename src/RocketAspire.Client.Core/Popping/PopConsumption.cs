@@ -4,7 +4,6 @@ using RocketAspire.Client.Consuming;
 
 namespace RocketAspire.Client.Popping;
 
-/// <summary>Brings popped messages to a consumer's handler.</summary>
 internal sealed class PopConsumption : IConsumption, IPopOwner
 {
     private readonly RocketMQConsumerOptions _options;

@@ -94,7 +94,6 @@ internal sealed class PopInbox(
         _changed.Raise();
     }
 
-    /// <summary>The consumer no longer has the message.</summary>
     public void Release(PopLease lease)
     {
         lease.Message.Finished = true;

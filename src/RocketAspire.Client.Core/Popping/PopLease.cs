@@ -2,7 +2,6 @@ using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -100,11 +99,9 @@ internal sealed class PopLease
     /// <summary>A request for the message is under way.</summary>
     public bool IsBusy => _turn.CurrentCount == 0;
 
-    /// <summary>Finishes the message.</summary>
     /// <param name="first">Runs before the acknowledgement, while the lease is known to be valid.</param>
     /// <param name="hasTime">Whether the caller can still wait for a slow or busy broker; null: it can't.</param>
     /// <exception cref="RocketMQReceiptExpiredException">The invisible time has ended.</exception>
-    /// <exception cref="InvalidOperationException">The message is already settled.</exception>
     public Task AcknowledgeAsync(Func<ValueTask>? first = null, Func<bool>? hasTime = null) => InTurnAsync(async () =>
     {
         if (first is not null) await first().ConfigureAwait(false);

@@ -3,7 +3,6 @@ using RocketAspire.Client.Consuming;
 
 namespace RocketAspire.Client.Popping;
 
-/// <summary>Answers the requests of brokers and tools about a session that pops.</summary>
 internal sealed class PopMember(PopSession session, DirectHandler? direct, ILogger logger) : SessionMember(session, direct)
 {
     /// <summary>A broker without useServerSideResetOffset leaves it to the clients to store a reset.</summary>

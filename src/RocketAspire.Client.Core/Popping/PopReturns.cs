@@ -9,7 +9,6 @@ internal sealed class PopReturns(ILogger logger)
     private readonly ConcurrentDictionary<Task, bool> _running = new();
     private readonly ConcurrentDictionary<Task, bool> _waitingPops = new();
 
-    /// <summary>Lets the group receive the message again soon.</summary>
     public void GiveBack(PopLease lease) => Settle(lease, lease.GiveBackAsync);
 
     /// <summary>Finishes a message that the subscription doesn't select.</summary>

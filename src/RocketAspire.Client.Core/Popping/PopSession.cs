@@ -1,17 +1,13 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
-/// <summary>What a <see cref="PopSession"/> needs from the consumer or receiver that owns it.</summary>
 internal interface IPopOwner
 {
-    /// <summary>The popped messages that the owner keeps.</summary>
     IEnumerable<PopLease> InHand { get; }
 
     /// <summary>A topic has another broker group. Must return without waiting.</summary>
@@ -73,7 +69,7 @@ internal sealed class PopSession : GroupSession
         let pending = _owner.InHand.Count(lease => lease.Source == source)
         select new QueueGauge(source.Topic, source.BrokerName, pending, source.Backlog + pending);
 
-    protected override IConsumerMember Member { get; }
+    protected override SessionMember Member { get; }
 
     public RemotingCommand Request(int code, ExtFields fields, ReadOnlyMemory<byte> body = default) =>
         new() { Code = code, ExtFields = fields, Body = body, SerializeType = Client.Connection.Options.SerializeType };

@@ -1,11 +1,9 @@
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -75,7 +73,6 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     public bool IsAwaitedAtStop => session.Lite is null;
 
-    /// <summary>The readable queues of the topic at this broker group.</summary>
     public IReadOnlyList<MessageQueue> Queues { get; set; } = [];
 
     /// <summary>The route or the subscriptions no longer contain it.</summary>
@@ -401,7 +398,6 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         return session.Request(RequestCode.PopMessage, header.ToExtFields().For(brokerName));
     }
 
-    /// <summary>Acknowledges the messages whose tags aren't subscribed to.</summary>
     private List<PopLease> Select(SubscriptionData subscription, List<PoppedMessage> popped, TimeSpan age, bool isInOrder)
     {
         var (leases, pop) = (new List<PopLease>(popped.Count), new object());

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Popping;
 
-/// <summary>Keeps one source for each subscribed topic and broker group, as routes and subscriptions change.</summary>
 internal sealed class PopSources
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(1);
@@ -39,7 +38,6 @@ internal sealed class PopSources
 
     public ICollection<PopSource> All => _sources.Values;
 
-    /// <summary>Finds the sources of the known routes, and then follows changes.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await RoundAsync(cancellationToken).ConfigureAwait(false);
@@ -48,17 +46,14 @@ internal sealed class PopSources
         _comparing.Start(CompareInterval);
     }
 
-    /// <summary>The group's members have changed.</summary>
     public void Wake()
     {
         _loop.Wake();
         _comparing.Wake();
     }
 
-    /// <summary>The topic's subscription has changed or ended.</summary>
     public void Change(string topic) => _settled.Change(topic);
 
-    /// <summary>Completes when the sources of all subscribed topics are known.</summary>
     public Task WaitUntilKnownAsync(CancellationToken cancellationToken) =>
         _settled.WaitForAsync(() => _session.Subscriptions.Select(static subscription => subscription.Topic), cancellationToken);
 

@@ -1,7 +1,6 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
@@ -13,7 +12,6 @@ internal static class PopSupport
     private const string Queues = "consume by queues, with a RocketMQConsumer without Pop";
 
     /// <summary>Asks the topic's masters, or all masters while the topic doesn't exist. It passes over those that don't answer.</summary>
-    /// <exception cref="RocketMQNotSupportedException">A node doesn't offer pop.</exception>
     public static async Task DemandAsync(PopSession session, string topic, RoutedQueues? queues, CancellationToken cancellationToken)
     {
         var brokers = queues?.Route.BrokerDatas ?? await AllBrokersAsync(session.Client.Connection, cancellationToken)

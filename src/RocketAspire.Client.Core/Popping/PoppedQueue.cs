@@ -39,7 +39,6 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
         }
     }
 
-    /// <summary>The number of handlers that have messages of this queue.</summary>
     public int Running => Volatile.Read(ref _running);
 
     /// <summary>
@@ -84,7 +83,6 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
         }
     }
 
-    /// <summary>Takes out the waiting messages that match.</summary>
     public List<PopLease> Remove(Predicate<PopLease> match)
     {
         lock (_gate)

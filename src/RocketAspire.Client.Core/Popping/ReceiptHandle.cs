@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client.Popping;
 
 /// <summary>A pop receipt with the message's place in the log behind it: what a client acknowledges by.</summary>
-/// <param name="Receipt">What the broker understands.</param>
 /// <param name="CommitLogOffset">In bytes; -1 when the handle lacks it.</param>
 /// <param name="LiteTopic">
 /// The lite topic in which it stands; null: none. Our own part of the text, which Apache's proxies pass over.

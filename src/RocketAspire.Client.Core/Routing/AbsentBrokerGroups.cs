@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Routing;
 
 /// <summary>A broker group in the route of a topic.</summary>

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Routing;
 
-/// <summary>What one name server has answered, or why it hasn't.</summary>
 internal sealed record NameServerAnswer<T>(string Address, T? Value, Exception? Failure);
 
 /// <summary>
@@ -97,7 +96,7 @@ internal sealed class NameServerPoll(RocketMQConnection connection)
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 // A connection that is refused at once costs nothing, so the next call notices the name server's return.
-                var wasSlow = e is Remoting.RemotingTimeoutException || (Failures.IsTransport(e) && Time.GetElapsedTime(start) > ShortWait);
+                var wasSlow = e is RemotingTimeoutException || (Failures.IsTransport(e) && Time.GetElapsedTime(start) > ShortWait);
                 if (wasSlow) _silentAt[address] = Time.GetTimestamp();
                 else _silentAt.TryRemove(address, out _);
                 return new(address, default, e);

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Routing;
 
-/// <summary>Allows a number of queries in each period.</summary>
 internal sealed class QueryAllowance(int queries, TimeSpan period, TimeProvider time)
 {
     private readonly Lock _gate = new();

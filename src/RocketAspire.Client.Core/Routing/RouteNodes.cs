@@ -1,5 +1,3 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Routing;
 
 /// <summary>The brokers of a route, in any order. A broker's failure or return changes the routes with equal nodes alike.</summary>

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Routing;
@@ -13,7 +12,6 @@ internal sealed class RouteQuery(RocketMQConnection connection)
     /// <summary>Returns the route, or null when no name server has one.</summary>
     /// <param name="topic">The topic, including its namespace.</param>
     /// <param name="known">The previous route; null: none.</param>
-    /// <exception cref="RocketMQNameServersUnavailableException">No name server answered.</exception>
     public async Task<TopicRouteData?> AskAsync(string topic, TopicRouteData? known)
     {
         var (address, answer) = await connection.AskAnyNameServerAsync(() => RouteCache.RouteRequest(topic), CancellationToken.None)

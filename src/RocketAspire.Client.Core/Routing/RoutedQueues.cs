@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Routing;
 
@@ -35,13 +34,11 @@ internal sealed class RoutedQueues
     /// <summary>The broker groups of the writable queues.</summary>
     public string[] Brokers { get; }
 
-    /// <summary>Queues for consumers.</summary>
     public MessageQueue[] Readable { get; }
 
     /// <summary>Returns an increasing number for round-robin selection; never negative.</summary>
     public int NextIndex() => Interlocked.Increment(ref _next) & int.MaxValue;
 
-    /// <param name="route">The topic's route, or the route of the template topic.</param>
     /// <param name="maxPerBroker">Limits the queues per broker for a topic that doesn't exist yet.</param>
     /// <param name="absent">Broker groups that the route omits and that may return.</param>
     public static RoutedQueues Of(string topic, TopicRouteData route, int maxPerBroker = int.MaxValue, AbsentBrokerGroups? absent = null)

@@ -3,11 +3,9 @@ using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Routing;
 
-/// <summary>A topic to create for its first message.</summary>
 /// <param name="Name">The topic, including its namespace.</param>
 /// <param name="Queues">The maximum number of queues per master; the broker's template may allow fewer.</param>
 /// <param name="MessageType">The attribute <c>message.type</c>; null: none, as when a broker creates the topic for a message.</param>
@@ -44,7 +42,6 @@ internal sealed class TopicCreator
     /// Creates the topic unless it has a route, and caches its route. Concurrent calls for the same topic share one attempt.
     /// </summary>
     /// <returns>Null when the topic exists, otherwise the reason of the last master.</returns>
-    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     public Task<Exception?> EnsureAsync(NewTopic topic)
     {
         lock (_creating)

@@ -1,8 +1,5 @@
-using RocketAspire.Protocol.Bodies;
-
 namespace RocketAspire.Client.Routing;
 
-/// <summary>Queries on routes.</summary>
 internal static class TopicRouteExtensions
 {
     public static bool HasMaster(this TopicRouteData route, string brokerName)

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Routing;
@@ -72,13 +71,10 @@ internal sealed class TopicRoutes : IAsyncDisposable
     /// <summary>Raised with the topic whose queues have changed. Null: brokers have changed, which concerns all topics.</summary>
     public event Action<string?>? Changed;
 
-    /// <summary>The maximum age of a route.</summary>
     public TimeSpan Interval { get; }
 
-    /// <summary>All brokers in the known routes.</summary>
     public IReadOnlyDictionary<string, BrokerData> Brokers => Volatile.Read(ref _brokers);
 
-    /// <summary>The queues of all known topics.</summary>
     public IEnumerable<RoutedQueues> All => _topics.Values.Select(static known => known.Queues);
 
     public IEnumerable<(string Topic, TopicRouteData Route)> ByTopic => _topics.Select(static pair => (pair.Key, pair.Value.Queues.Route));
@@ -154,7 +150,6 @@ internal sealed class TopicRoutes : IAsyncDisposable
         _poll.Wake();
     }
 
-    /// <summary>Removes a topic that this client no longer uses.</summary>
     public void Forget(string topic)
     {
         lock (_gate)

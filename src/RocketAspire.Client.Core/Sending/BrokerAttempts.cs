@@ -4,7 +4,6 @@ using Polly;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Sending;
@@ -207,8 +206,6 @@ internal sealed class BrokerAttempts(RocketMQClient client, RocketMQProducerOpti
     }
 
     /// <summary>Records a failed attempt and queries the route, because the broker may have stopped or lost the master role.</summary>
-    /// <param name="message">The message to send.</param>
-    /// <param name="state">The state of the send.</param>
     /// <param name="waits">True: no broker stored the message, and one may soon accept it. Such attempts don't count, so that
     /// the send survives an election, a restart or an overload.</param>
     public async ValueTask FailedAsync(

@@ -8,18 +8,15 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Sending;
 
-/// <summary>Prepares messages for sending: interceptors, validation, ids, properties, compression and namespace.</summary>
 internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGenerator ids, ILogger? logger = null)
 {
     /// <summary>Room for the properties that a broker adds, such as the names of its cluster and region.</summary>
     private const int BrokerPropertiesBytes = 512;
 
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutgoingMessage Pack(RocketMQMessage message) =>
         options.Interceptors.Count == 0 ? Pack(message, null) : Intercept([message], send => Pack(send.Messages[0], send));
 
     /// <summary>Packs messages into one request. The broker stores all of them consecutively in one queue, or none.</summary>
-    /// <exception cref="ArgumentException">Brokers don't accept such a batch.</exception>
     public OutgoingMessage Pack(IReadOnlyList<RocketMQMessage> messages)
     {
         if (messages.Count == 0) throw new ArgumentException("a batch needs at least one message", nameof(messages));

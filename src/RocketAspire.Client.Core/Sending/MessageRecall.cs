@@ -6,12 +6,9 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Sending;
 
-/// <summary>Takes back timed messages at the broker that stores them.</summary>
 internal sealed class MessageRecall(RocketMQClient client, string? ns, string group)
 {
     /// <returns>The message's id.</returns>
-    /// <exception cref="ArgumentException">The handle is damaged, or belongs to another topic.</exception>
-    /// <exception cref="RocketMQException">The broker didn't take back the message; see the derived types.</exception>
     public async ValueTask<string> RecallAsync(string topic, string handle, CancellationToken cancellationToken)
     {
         if (!RecallHandle.TryParse(handle, out var parsed))

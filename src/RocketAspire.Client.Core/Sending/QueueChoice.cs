@@ -3,19 +3,13 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Sending;
 
-/// <summary>Selects the queue for each attempt of a send.</summary>
 internal abstract class QueueChoice
 {
     /// <summary>Returns the queue, or null when the topic has no writable queue.</summary>
-    /// <param name="queues">The topic's current queues.</param>
-    /// <param name="tried">The failed attempts of this send.</param>
-    /// <param name="faults">The brokers to avoid.</param>
     public abstract MessageQueue? Pick(RoutedQueues queues, IReadOnlyList<SendAttempt> tried, LatencyFaults faults);
 
-    /// <summary>True when the send may go to any broker.</summary>
     public virtual bool IsFree => false;
 
-    /// <summary>Selects all queues in turn and prefers available brokers.</summary>
     public static QueueChoice InTurn { get; } = new TurnChoice();
 
     /// <summary>Selects the key's queue, even when its broker is unavailable.</summary>

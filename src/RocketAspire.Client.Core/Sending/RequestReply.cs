@@ -12,7 +12,6 @@ namespace RocketAspire.Client.Sending;
 /// </remarks>
 internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOptions options, MessagePacker packer, MessageDispatch dispatch)
 {
-    /// <exception cref="RocketMQRequestTimeoutException">No reply arrived in time.</exception>
     public async ValueTask<RocketMQReceivedMessage> RequestAsync(
         RocketMQMessage request, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -51,7 +50,6 @@ internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOption
         }
     }
 
-    /// <exception cref="ArgumentException">The message is not a request.</exception>
     public ValueTask<SendResult> ReplyAsync(RocketMQReceivedMessage request, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
     {
         var cluster = request.Property(MessageProperties.Cluster);

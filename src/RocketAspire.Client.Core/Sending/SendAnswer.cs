@@ -14,13 +14,10 @@ internal readonly struct SendAnswer
 
     private SendAnswer(Whole whole, int place, int count) => (_whole, _place, _count) = (whole, place, count);
 
-    /// <summary>The response code.</summary>
     public int Code => _whole.Response.Code;
 
-    /// <summary>The broker's reason.</summary>
     public string? Remark => _whole.Response.Remark;
 
-    /// <summary>The fields of the response's header.</summary>
     public ExtFields Fields => _whole.Response.ExtFields;
 
     /// <summary>The broker has stored the message, safely or not.</summary>
@@ -29,8 +26,6 @@ internal readonly struct SendAnswer
     /// <summary>Null when the broker didn't store the message.</summary>
     public SendStatus? Status => StatusOf(Code);
 
-    /// <param name="answer">The broker's response.</param>
-    /// <param name="queue">The queue that the request named.</param>
     public static SendAnswer Of(RemotingCommand answer, MessageQueue queue)
     {
         string? problem = null;
@@ -68,7 +63,6 @@ internal readonly struct SendAnswer
         return step * _count == ids.Length + 1 ? ids.Substring(_place * step, step - 1) : ids;
     }
 
-    /// <summary>The response code with which a broker reports the status.</summary>
     public static int CodeOf(SendStatus status) => status switch
     {
         SendStatus.FlushDiskTimeout => ResponseCode.FlushDiskTimeout,

@@ -1,9 +1,7 @@
 using System.Collections.Frozen;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Sending;
 
-/// <summary>Classifies the error codes of sends.</summary>
 internal static class SendCodes
 {
     /// <summary>The remark with which the test server stands for a broker that stays busy, so that a test needn't wait for that.</summary>

@@ -50,7 +50,6 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         && options.AccessChannel == AccessChannel.Local;
 
     /// <summary>Whether this attempt may travel with others. A message is retried alone, so that it gets an answer of its own.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
     public bool Takes(OutgoingMessage message, QueueChoice choice, SendState state, TimeSpan limit) =>
         _isOn
         && state is { Kind: SendKind.Normal, Tried.Count: 0 }
@@ -61,7 +60,6 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         && (original.Properties.Count == 0 || !original.Properties.Keys.Any(SystemProperties.MayInstructBroker));
 
     /// <summary>Whether brokers take the message in a batch, as far as its topic, size and compression tell.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
     public static bool FitsBatch(OutgoingMessage message) =>
         message.SysFlag == 0
         && message.BatchBytes <= LargestMessageBytes
@@ -69,7 +67,6 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         && !message.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal);
 
     /// <summary>Sends the message, with others if it may, and returns the answer as if it had travelled alone.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
     /// <inheritdoc cref="RocketMQConnection.AskAsync(string, RemotingCommand, CancellationToken, TimeSpan?)"/>
     public ValueTask<SendAnswer> AskAsync(
         string address, OutgoingMessage message, MessageQueue queue, bool isCombined, TimeSpan limit, CallPatience silenceLimit,

@@ -7,7 +7,6 @@ namespace RocketAspire.Client.Sending;
 /// The sends of one topic to one broker, and the messages that leave next. These leave when the thread pool has run the work that was
 /// already waiting, which is where concurrent callers continue. They never wait for a broker's answer.
 /// </summary>
-/// <param name="send">Sends the messages that leave together.</param>
 internal sealed class SendLane(string address, Action<SendLane, List<SendLane.Waiting>> send) : IThreadPoolWorkItem
 {
     /// <summary>So few concurrent sends gain nothing from combining.</summary>
@@ -68,7 +67,6 @@ internal sealed class SendLane(string address, Action<SendLane, List<SendLane.Wa
 
     private static bool HasKeys(OutgoingMessage message) => message.Original?.Keys is [{ Length: > 0 }, ..];
 
-    /// <summary>A message whose sender waits for its answer.</summary>
     internal sealed class Waiting(OutgoingMessage message, MessageQueue queue, CallPatience silenceLimit, TimeSpan limit)
         : QueuedCompletion<SendAnswer>
     {

@@ -2,7 +2,6 @@ using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.Sending;
 
-/// <summary>The state of one send: its attempts and the remaining time.</summary>
 internal sealed class SendState
 {
     private const short FirstPauseMs = 50;
@@ -100,7 +99,6 @@ internal sealed class SendState
     }
 
     /// <summary>Waits before the next attempt, with a growing delay. False: the remaining time is too short.</summary>
-    /// <param name="atLeast">The minimum delay.</param>
     public async ValueTask<bool> PauseAsync(TimeSpan atLeast, CancellationToken cancellationToken)
     {
         var pause = TimeSpan.FromMilliseconds(Math.Max(_pauseMs, atLeast.TotalMilliseconds));

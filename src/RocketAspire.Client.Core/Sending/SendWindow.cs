@@ -20,7 +20,6 @@ internal sealed class SendWindow(int maxCount, long maxBytes)
         }
     }
 
-    /// <exception cref="TimeoutException">The window had no room in time.</exception>
     public ValueTask EnterAsync(int bytes, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         Waiter waiter;
@@ -59,7 +58,6 @@ internal sealed class SendWindow(int maxCount, long maxBytes)
         empty?.TrySetResult();
     }
 
-    /// <summary>Completes when no send is running.</summary>
     public Task WhenEmptyAsync()
     {
         lock (_gate)

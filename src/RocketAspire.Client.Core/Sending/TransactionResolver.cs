@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
@@ -27,7 +26,6 @@ internal sealed class TransactionResolver : IAsyncDisposable
 
     private readonly RocketMQClient _client;
     private readonly RocketMQProducerOptions _options;
-    private readonly string _group;
     private readonly ILogger _logger;
     private readonly ObserverSet _observers;
     private readonly CancellationTokenSource _stop = new();
@@ -41,11 +39,14 @@ internal sealed class TransactionResolver : IAsyncDisposable
     {
         _client = client;
         _options = options;
-        _group = group;
+        Group = group;
         _logger = logger;
         _observers = new ObserverSet(options, logger);
         _checking = options.TransactionChecker is null ? Task.CompletedTask : Task.Run(CheckAllAsync);
     }
+
+    /// <summary>The producer group, including its namespace.</summary>
+    public string Group { get; }
 
     /// <summary>
     /// Sends the result to the half message's broker. False: the broker didn't confirm it and will check the transaction.
@@ -62,7 +63,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         var broker = half.Queue.BrokerName;
         var header = new EndTransactionRequestHeader
         {
-            ProducerGroup = _group,
+            ProducerGroup = Group,
             TranStateTableOffset = half.QueueOffset,
             CommitLogOffset = physicalOffset,
             CommitOrRollback = FlagOf(state),
@@ -74,7 +75,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         {
             Observe(
                 new(
-                    _group,
+                    Group,
                     half.Queue.Topic,
                     half.MessageId,
                     message.Tag,
@@ -160,7 +161,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         if (state == TransactionState.Rollback && isYoung) state = TransactionState.Unknown;
         var header = new EndTransactionRequestHeader
         {
-            ProducerGroup = _group,
+            ProducerGroup = Group,
             TranStateTableOffset = check.Header.TranStateTableOffset,
             CommitLogOffset = check.Header.CommitLogOffset,
             CommitOrRollback = FlagOf(state),
@@ -170,7 +171,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         };
         Observe(
             new(
-                _group,
+                Group,
                 check.Half.WireTopic,
                 header.MsgId,
                 check.Half.Tag,

@@ -2,7 +2,6 @@ using System.Diagnostics;
 
 namespace RocketAspire.Client.Telemetry;
 
-/// <summary>Adds an event to a send's span for each failed attempt.</summary>
 internal sealed class AttemptEvents(Activity span)
 {
     /// <summary>OpenTelemetry's default limit. The span's attribute counts the later attempts too.</summary>

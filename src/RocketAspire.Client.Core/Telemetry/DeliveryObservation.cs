@@ -1,7 +1,6 @@
 namespace RocketAspire.Client.Telemetry;
 
-/// <summary>One observed handler call.</summary>
-internal sealed class DeliveryObservation(string group, string clientId, IReadOnlyList<RocketMQReceivedMessage> messages, bool orderly)
+internal sealed class DeliveryObservation(string group, string clientId, IReadOnlyList<RocketMQReceivedMessage> messages)
 {
     /// <summary>The consumer group, including its namespace.</summary>
     public string Group { get; } = group;
@@ -17,8 +16,6 @@ internal sealed class DeliveryObservation(string group, string clientId, IReadOn
 
     /// <summary>At least one message; all come from one queue.</summary>
     public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
-
-    public bool Orderly { get; } = orderly;
 
     /// <summary>Set after the call: the handler's result, or the result that stands for its exception.</summary>
     public ConsumeResult Result { get; set; }

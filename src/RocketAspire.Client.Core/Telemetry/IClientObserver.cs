@@ -24,7 +24,6 @@ internal interface IClientObserver
     {
     }
 
-    /// <summary>The handler has returned or thrown.</summary>
     void AfterDelivery(DeliveryObservation delivery)
     {
     }
@@ -39,7 +38,6 @@ internal interface IClientObserver
     {
     }
 
-    /// <summary>Called before the client sends the end of a transaction to a broker.</summary>
     void EndingTransaction(TransactionEndObservation end)
     {
     }

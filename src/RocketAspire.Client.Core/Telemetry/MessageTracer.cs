@@ -47,8 +47,6 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
     private volatile string? _region;
     private volatile bool _isTurnedOff;
 
-    /// <param name="client">The client that sends the trace messages.</param>
-    /// <param name="options">The options of the traced producer or consumer.</param>
     /// <param name="role">PRODUCE or CONSUME.</param>
     public MessageTracer(RocketMQClient client, RocketMQEndpointOptions options, string role, ILogger logger)
     {
@@ -166,7 +164,6 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
         );
     }
 
-    /// <summary>Sends the waiting entries, for up to <see cref="SendLimit"/>.</summary>
     public async ValueTask DisposeAsync()
     {
         _entries.Writer.TryComplete();

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Telemetry;
 
-/// <summary>Messages of one queue that a reader has received.</summary>
 internal sealed class ReceiveObservation(
     string group, string clientId, IReadOnlyList<RocketMQReceivedMessage> messages, TimeSpan took)
 {
@@ -17,7 +16,6 @@ internal sealed class ReceiveObservation(
     /// <summary>At least one message; all come from one queue.</summary>
     public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
 
-    /// <summary>How long the reader waited for them.</summary>
     public TimeSpan Took { get; } = took;
 
     /// <summary>The number of messages that the reader has got so far.</summary>

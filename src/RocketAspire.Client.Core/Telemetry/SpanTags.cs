@@ -16,9 +16,7 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
 
     private readonly List<KeyValuePair<string, object?>> _tags = new(20);
 
-    /// <param name="operation">The operation's type.</param>
     /// <param name="ns">The namespace; empty: none. The conventions require this attribute.</param>
-    /// <param name="messages">The number of messages.</param>
     /// <param name="name">The operation's name; null: its type.</param>
     public SpanTags(string operation, string topic, string ns, string clientId, int messages, string? name = null)
     {
@@ -46,7 +44,6 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
         if (colon >= 0 && int.TryParse(address.AsSpan(colon + 1), out var port)) yield return new("server.port", port);
     }
 
-    /// <summary>Describes received messages of one queue, and their consumer.</summary>
     public void AddConsumed(IReadOnlyList<RocketMQReceivedMessage> messages, string group, MessageModel model, string? address)
     {
         Add(ConsumerGroup, group);
@@ -56,7 +53,6 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
         if (messages is [var only]) AddMessage(only);
     }
 
-    /// <summary>Describes a message to send.</summary>
     public void AddMessage(RocketMQMessage message, string id, int bodyBytes, SendKind kind)
     {
         AddMessage(id, bodyBytes, message.Tag, message.Keys, message.ShardingKey);
@@ -66,7 +62,6 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
         AddType(kind == SendKind.Transaction, isDelayed, message.ShardingKey);
     }
 
-    /// <summary>Describes a received message.</summary>
     public void AddMessage(RocketMQReceivedMessage message)
     {
         AddMessage(message.MessageId, message.Record.Body.Length, message.Tag, message.Keys, message.ShardingKey);

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.Telemetry;
 
-/// <summary>One observed end of a transaction.</summary>
 /// <param name="Group">The producer group, including its namespace.</param>
 /// <param name="Topic">The topic, including its namespace.</param>
 /// <param name="MessageId">The id that the producer created.</param>

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Client.Binding;
 
-/// <summary>Finds the key that a user meant.</summary>
 internal static class KeyNames
 {
     // The words of connection strings, the options and other clients, which spelling alone doesn't lead to.

@@ -47,7 +47,6 @@ internal static class PlainValues
     }
 
     /// <summary>Runs .NET's binder, whose own error names no allowed form.</summary>
-    /// <exception cref="InvalidOperationException">A value of the section is invalid.</exception>
     public static void Bind(IConfigurationSection section, IEnumerable<PropertyInfo> settings, Action bind)
     {
         try

@@ -3,8 +3,6 @@ using Microsoft.Extensions.Configuration;
 
 namespace RocketAspire.Client.Binding;
 
-/// <summary>Finds the unknown keys and the absurd values in one configuration.</summary>
-/// <param name="readers">All clients of the application.</param>
 internal sealed class SectionCheck(IConfiguration configuration, IReadOnlyList<SectionReader> readers, SettingsReport report)
 {
     private static readonly string[] Parts = ["Client", "Outbox"];

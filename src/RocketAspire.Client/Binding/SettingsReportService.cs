@@ -5,7 +5,6 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Binding;
 
-/// <summary>Makes an application report its keys at its start, even if it uses its clients only later.</summary>
 internal sealed class SettingsReportService(IServiceProvider services, SettingsReport report) : IHostedLifecycleService
 {
     public static void AddTo(IServiceCollection collection)

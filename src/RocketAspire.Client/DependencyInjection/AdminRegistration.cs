@@ -5,7 +5,6 @@ using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Adds an admin client to an application's services. Calls with the same key merge.</summary>
 internal static class AdminRegistration
 {
     private static readonly CallMerge Merge =

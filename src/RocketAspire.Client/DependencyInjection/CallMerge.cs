@@ -32,7 +32,6 @@ internal sealed class CallMerge(string subject, string alternative)
     public InvalidOperationException Conflict(string first, string second, string problem, string? remedy = null) =>
         new($"{first} and {second} both configure {subject}, but {problem}: {(remedy is null ? "" : $"{remedy}, or ")}{alternative}");
 
-    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
     public T Settings<[DynamicallyAccessedMembers(PublicProperties)] T>(T target, IReadOnlyList<CallChange<T>> byCode)
         where T : RocketMQClientSettings, new()
     {
@@ -47,7 +46,6 @@ internal sealed class CallMerge(string subject, string alternative)
 
     /// <summary>Returns a copy of the options with the changes of all calls.</summary>
     /// <param name="settings">The same calls' changes of settings, which another call's options must not replace.</param>
-    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
     public T Options<[DynamicallyAccessedMembers(PublicProperties)] T, [DynamicallyAccessedMembers(PublicProperties)] TSettings>(
         T made, IEnumerable<CallChange<T>> changes, IEnumerable<CallChange<TSettings>> settings)
         where T : RocketMQEndpointOptions

@@ -2,17 +2,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Checks that a name server answers and that each broker group has a master.</summary>
 internal static class ClusterHealth
 {
-    /// <param name="client">Returns the client that asks.</param>
     /// <param name="users">The clients of the application's producers and consumers, whose routes name the brokers that it needs.</param>
     /// <param name="failure">The status of a cluster that can't store messages.</param>
     public static async Task<HealthCheckResult> CheckAsync(

@@ -18,7 +18,6 @@ internal static class ClusterIdentity
     public static bool AreSameGroup(RocketMQEndpointOptions first, RocketMQEndpointOptions second) =>
         first.Group == second.Group && AreSame(first, second);
 
-    /// <summary>Whether two lists of addresses have a name server in common.</summary>
     public static bool Overlap(string? first, string? second) =>
         first == second || Addresses(first).Intersect(Addresses(second), StringComparer.OrdinalIgnoreCase).Any();
 

@@ -1,6 +1,5 @@
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Compares and joins the filters of subscriptions.</summary>
 internal static class Filters
 {
     public static bool IsSql(this TopicSubscription subscription) => subscription.ExpressionType != "TAG";

@@ -2,7 +2,6 @@ using System.Globalization;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Fills settings from the connection string of a topic or a consumer group.</summary>
 internal static class KeyedConnection
 {
     /// <summary>Moves the keys of the connection string into the settings, and leaves only the name servers there.</summary>

@@ -15,7 +15,6 @@ internal sealed class MemberConflicts
     public Exception? Conflict { get; private set; }
 
     /// <param name="code">The function that made a producer's options. It makes equal checkers, also when they are new objects.</param>
-    /// <exception cref="InvalidOperationException">The member can't run beside an earlier one.</exception>
     public void Add(string call, RocketMQEndpointOptions options, Delegate? code = null)
     {
         lock (_gate)

@@ -4,7 +4,6 @@ using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Lets messages carry <see cref="Baggage.Current"/>.</summary>
 internal sealed class OpenTelemetryBaggage : IAmbientBaggage
 {
     public IReadOnlyDictionary<string, string> Current => Baggage.Current.GetBaggage();

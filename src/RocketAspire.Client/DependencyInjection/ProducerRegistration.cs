@@ -7,7 +7,6 @@ using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Adds a producer to an application's services. Calls with the same key merge.</summary>
 internal static class ProducerRegistration
 {
     private static readonly CallMerge Merge = new("the same producer", "add each with AddKeyedRocketMQProducer and a name of its own");
@@ -68,7 +67,6 @@ internal static class ProducerRegistration
     private static RocketMQProducerSettings SettingsOf(List<Call> calls) =>
         ServiceCalls.Merge(Merge, calls.ConvertAll(static call => call.Settings));
 
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong, or two calls contradict each other.</exception>
     private static Merged OptionsOf(IServiceProvider services, object? key)
     {
         var calls = services.GetKeyedServices<Call>(key).ToList();

@@ -7,7 +7,6 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Adds a receiver to an application's services.</summary>
 internal static class ReceiverRegistration
 {
     public static void Add(
@@ -43,7 +42,6 @@ internal static class ReceiverRegistration
         if (settings is { Subscriptions.Count: 0, LiteParent: null }) settings.Subscriptions.Add(new() { Topic = "none" });
     }
 
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     private static RocketMQReceiverOptions ToOptions(
         IServiceProvider services, SettingsSource<RocketMQReceiverSettings> source,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configure)

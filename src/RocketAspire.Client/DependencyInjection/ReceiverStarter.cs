@@ -11,7 +11,6 @@ namespace RocketAspire.Client.DependencyInjection;
 /// application starts, and the receiver joins in the background, because an application that isn't ready may never use it.
 /// Services that stop later may still settle messages, so the container disposes the receiver.
 /// </summary>
-/// <param name="isLast">See <see cref="MemberStarter"/>.</param>
 internal sealed class ReceiverStarter(IServiceProvider services, string name, object? key, bool isLast) : IHostedService
 {
     private readonly CancellationTokenSource _stop = new();

@@ -7,14 +7,10 @@ using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>What all registrations share: their configuration, health checks, traces and metrics.</summary>
 internal static class Registration
 {
     public const string Section = ClientKeys.Section;
 
-    /// <summary>Sets what the configuration contains for a connection.</summary>
-    /// <param name="settings">The settings to change.</param>
-    /// <param name="name">The connection string's name.</param>
     /// <param name="bind">Binds a section. The callers do it, because the generator of binding code needs the settings' type.</param>
     public static void Fill<T>(T settings, IConfiguration configuration, string name, Action<IConfiguration, T> bind)
         where T : RocketMQClientSettings
@@ -39,7 +35,6 @@ internal static class Registration
         foreach (var subscription in withHandler.Subscriptions) subscription.IsDeclared = true;
     }
 
-    /// <param name="preview">See <see cref="SectionReader.Preview"/>.</param>
     public static void AddObservability<T>(
         IServiceCollection collection, SettingsSource<T> source, string name, Action<IServiceProvider>? preview = null)
         where T : RocketMQClientSettings, new()
@@ -65,7 +60,6 @@ internal static class Registration
         });
     }
 
-    /// <summary>Adds what producers, consumers and receivers share.</summary>
     public static void AddMemberServices(IServiceCollection collection)
     {
         collection.TryAddSingleton<MemberConflicts>();

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.DependencyInjection;
@@ -8,7 +7,6 @@ namespace RocketAspire.Client.DependencyInjection;
 /// <summary>Checks that a client reaches the brokers of its topics on its own connections, and that it can send and read there.</summary>
 internal static class RouteHealth
 {
-    /// <summary>The topics that the application sends to or reads.</summary>
     public static IEnumerable<(string Topic, TopicRouteData Route)> TopicsOf(RocketMQClient client) =>
         client.Routes.ByTopic.Where(static known => known.Topic != TopicNames.SystemDefault && !PopTopics.IsRetry(known.Topic)
             && !known.Topic.StartsWith("rmq_sys_", StringComparison.OrdinalIgnoreCase));

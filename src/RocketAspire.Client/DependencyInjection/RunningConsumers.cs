@@ -3,7 +3,6 @@ using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>The application's running consumers and receivers with their connection names.</summary>
 internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsumers
 {
     private readonly Lock _gate = new();

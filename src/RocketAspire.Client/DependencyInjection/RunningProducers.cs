@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>The producers that the application has created, with their connection names.</summary>
 internal sealed class RunningProducers
 {
     private readonly ConcurrentQueue<(string Connection, RocketMQProducer Producer)> _producers = [];

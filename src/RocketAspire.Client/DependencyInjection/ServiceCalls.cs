@@ -21,7 +21,6 @@ internal static class ServiceCalls
     public static bool Has<T>(IServiceCollection collection, object? key) =>
         collection.Any(service => service.ServiceType == typeof(T) && Equals(service.ServiceKey, key));
 
-    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
     public static T Merge<[DynamicallyAccessedMembers(PublicProperties)] T>(CallMerge merge, IReadOnlyList<SettingsSource<T>> calls)
         where T : RocketMQClientSettings, new()
     {

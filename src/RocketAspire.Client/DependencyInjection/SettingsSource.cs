@@ -15,7 +15,6 @@ internal sealed class SettingsSource<T>
     private readonly Func<T> _read;
 
     /// <param name="method">The method that the application called, with its type arguments.</param>
-    /// <param name="name">The connection string's name.</param>
     /// <param name="bind">Binds a section. The callers do it, because the generator of binding code needs the settings' type.</param>
     public SettingsSource(
         string method, IConfiguration configuration, string name, Action<T>? configure, Action<IConfiguration, T> bind, ClientKeys keys)

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -16,11 +15,9 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     private readonly Dictionary<string, int> _clientsByName = [];
     private readonly InstanceClaims _claims = new((loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<RocketMQClient>());
 
-    /// <summary>The defaults.</summary>
     public static RocketMQProducerOptions Blank => new() { Group = "none" };
 
     /// <summary>The client for calls that belong to no group.</summary>
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public RocketMQClient Get(RocketMQClientSettings settings, RocketMQProducerOptions? configured = null)
     {
         configured ??= Blank;
@@ -31,7 +28,6 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     /// <summary>Returns the options with the shared client, unless they need one of their own.</summary>
     /// <param name="settings">The settings that the options were made from.</param>
     /// <param name="made">The options as they followed from the settings and the configuration.</param>
-    /// <param name="options">The options after the application changed them.</param>
     public T Share<T>(RocketMQClientSettings settings, T made, T options)
         where T : RocketMQEndpointOptions
     {
@@ -101,7 +97,6 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
         public HashSet<string> Members { get; } = new(StringComparer.Ordinal);
     }
 
-    /// <summary>What a connection depends on.</summary>
     private sealed record ConnectionKey(
         string? NameServers, string? AccessKey, string? SecretKey, string? SecurityToken, Delegate? CredentialsProvider, bool Tls,
         string? Roots, bool TrustAny, TimeSpan? RequestTimeout, string? NamespaceV2, (bool, string?, string?) NameCheckAndCertificate,

@@ -32,8 +32,6 @@ internal sealed record ConsumerRegistration(
             services.GetRequiredService<ILogger<RocketMQConsumer>>(), WaitClock.Of(services.GetService<TimeProvider>()), isLast));
     }
 
-    /// <summary>Returns the options that follow from settings.</summary>
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public static RocketMQConsumerOptions Make(IServiceProvider services, RocketMQConsumerSettings settings)
     {
         var made = settings.Apply(

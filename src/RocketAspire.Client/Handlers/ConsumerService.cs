@@ -13,7 +13,6 @@ namespace RocketAspire.Client.Handlers;
 /// application stops. All consumers begin to stop together, although the host waits for one after the other.
 /// </summary>
 /// <param name="plan">Returns the member to run; null: the service of a later registration runs this one's handler.</param>
-/// <param name="isLast">See <see cref="MemberStarter"/>.</param>
 internal sealed class ConsumerService(
     Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time, bool isLast)
     : BackgroundService, IHostedLifecycleService

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using static RocketAspire.Client.Payloads.PayloadMembers;
 
 namespace RocketAspire.Client.Handlers;
 
@@ -34,13 +35,8 @@ internal sealed record HandlerType(
             .GetRequiredService<THandler>().HandleAsync([.. call.Messages.Select(payload).Cast<TPayload>()], call.Messages, token));
 
     public bool IsSame(HandlerType other) => (Type, TakesBatches, Payload?.Type) == (other.Type, other.TakesBatches, other.Payload?.Type);
-
-    private static string NameOf(Type type) => type.GenericTypeArguments is { Length: > 0 } arguments
-        ? $"{type.Name.Split('`')[0]}<{string.Join(", ", arguments.Select(NameOf))}>"
-        : type.Name;
 }
 
-/// <summary>Reads the bodies of one type.</summary>
 /// <param name="Check">Throws when the serializer doesn't know the type, or can't restore its data.</param>
 internal sealed record PayloadType(
     Type Type, Func<RocketMQReceivedMessage, IPayloadSerializer, object?> Read, Action<IPayloadSerializer> Check)

@@ -76,7 +76,6 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
         static bool IsPlain(RegisteredHandler handler) => handler is { Settings.Middleware: [], Options.Interceptors: [] };
     }
 
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong, or two calls contradict each other.</exception>
     private Dictionary<ConsumerRegistration, HostedMember> Plan()
     {
         var handlers = _calls.ConvertAll(call => new RegisteredHandler(call, services, logger));

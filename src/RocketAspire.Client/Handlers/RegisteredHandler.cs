@@ -18,7 +18,6 @@ internal sealed class RegisteredHandler
     // Runs inside all middleware: the check of the handler's own inbox, or else the service's inbox.
     private readonly Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>? _inbox;
 
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public RegisteredHandler(ConsumerRegistration call, IServiceProvider services, ILogger logger)
     {
         (Call, _scopes, _logger) = (call, services.GetRequiredService<IServiceScopeFactory>(), logger);

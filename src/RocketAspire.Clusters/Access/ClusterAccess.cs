@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Access;
 
@@ -20,7 +20,6 @@ internal sealed record ClusterAccess(string NodesSecret, ImmutableArray<Declared
     private const int ShortestSecret = 8;
     private const string SecretSigns = "+-./:=@_~";
 
-    /// <summary>The settings that the accounts determine.</summary>
     public static ImmutableArray<BrokerConfKey> Keys { get; } =
     [
         BrokerConf.AclEnable, BrokerConf.RocketmqHome, AuthConf.AuthenticationEnabled, AuthConf.AuthorizationEnabled,

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Clusters.Access;
 
 /// <summary>An account that each broker of a cluster must have.</summary>
 /// <param name="Name">Longer than six characters, as ACL 1.0 demands.</param>
-/// <param name="Secret">See <see cref="ClusterAccess.WhyNoSecret"/>.</param>
 /// <param name="Variable">The name under which a published cluster keeps the secret.</param>
 internal sealed record DeclaredAccount(string Name, string Secret, string Variable)
 {
@@ -15,10 +14,8 @@ internal sealed record DeclaredAccount(string Name, string Secret, string Variab
     /// <summary>Whether it may send to each topic and consume as each group.</summary>
     public bool UsesAll { get; init; }
 
-    /// <summary>The topics to which it may send.</summary>
     public ImmutableArray<string> Sends { get; init; } = [];
 
-    /// <summary>The topics that it may consume.</summary>
     public ImmutableArray<string> Reads { get; init; } = [];
 
     public ImmutableArray<string> Groups { get; init; } = [];

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Access;
@@ -9,7 +8,6 @@ internal sealed class UserSync(ClusterAccess access, RocketMQConnection connecti
 {
     private readonly UserAdmin _users = new RocketMQAdmin(connection).Users;
 
-    /// <exception cref="RocketMQException">The broker has refused a request.</exception>
     public async Task ApplyAsync(CancellationToken cancellationToken)
     {
         var existing = await _users.ListAsync(address, cancellationToken: cancellationToken).ConfigureAwait(false);

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Declarations;
@@ -32,8 +31,6 @@ internal sealed class DeclarationChanges(OperationContext call, IReadOnlyList<De
 
     /// <summary>Gives each registered master of a planned cluster all declarations, or none when one of them can't work.</summary>
     /// <param name="note">Receives what a user should know about a change that succeeds.</param>
-    /// <exception cref="DeclarationException">A declaration doesn't work on these brokers.</exception>
-    /// <exception cref="RocketMQException">A master refused a change, or doesn't show it.</exception>
     public static async Task ApplyAsync(
         RocketMQConnection connection, BrokerAbilities abilities, DeclarationSet declared, Action<string> note,
         CancellationToken cancellationToken)

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Declarations;
@@ -49,7 +48,7 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
                 || nodes.Any(node => node.BrokerName == broker.BrokerName && !node.IsMaster);
             return abilities with { FailsToCopyAttributes = hasCopies && setup.Release?.FailsToCopyKinds == true };
         }
-        catch (RocketMQResponseException e) when (e.Code == Protocol.Remoting.ResponseCode.NoPermission)
+        catch (RocketMQResponseException e) when (e.Code == ResponseCode.NoPermission)
         {
             call.Note($"the account may not read the settings of {broker.BrokerName}, so only its release is checked");
             return abilities;

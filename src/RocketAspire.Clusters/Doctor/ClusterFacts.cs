@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor;
 
-/// <summary>Everything the checks judge by, collected at one time. The checks themselves ask no node.</summary>
 internal sealed record ClusterFacts
 {
     public required ImmutableArray<NameServerFacts> NameServers { get; init; }
@@ -30,20 +29,16 @@ internal sealed record ClusterFacts
     public MachineFacts? Machine { get; init; }
 }
 
-/// <summary>What a name server says.</summary>
-/// <param name="Address">Where it was asked.</param>
 /// <param name="Unreachable">Why it can't be asked; null when it answered.</param>
 /// <param name="RegisteredBrokers">Null when it didn't answer.</param>
 internal sealed record NameServerFacts(string Name, string Address, string? Unreachable, ClusterInfo? RegisteredBrokers)
 {
-    /// <summary>Whether a node that can't be asked takes connections all the same.</summary>
     public bool IsListening { get; init; }
 
     /// <summary>The broker groups that have a master, and to which its routes allow no writes.</summary>
     public ImmutableArray<string> Closed { get; init; } = [];
 }
 
-/// <summary>What a broker says and what is found at its place.</summary>
 internal sealed record BrokerFacts(BrokerNode Node)
 {
     /// <summary>Why it can't be asked at its advertised address; null when it answered.</summary>
@@ -75,31 +70,22 @@ internal sealed record BrokerFacts(BrokerNode Node)
     /// <summary>Why a master hasn't told its offsets or the ends of its queues; null when it has.</summary>
     public string? WhyOffsetsUnknown { get; init; }
 
-    /// <summary>Its other ports that were tried.</summary>
     public ImmutableArray<PortFacts> Ports { get; init; } = [];
 
-    /// <summary>Null when its store lies elsewhere.</summary>
     public StoreFacts? Store { get; init; }
 
     public string Name => Node.Name;
 }
 
-/// <summary>One port that a broker should listen on.</summary>
 /// <param name="What">What it is for: <c>the HA port (listenPort + 1)</c>.</param>
 /// <param name="Address"><c>ip:port</c>.</param>
 /// <param name="Problem">Why no connection gets through; null when one does.</param>
 /// <param name="IsForClients">Whether clients use it; brokers among themselves otherwise.</param>
 internal sealed record PortFacts(string What, string Address, string? Problem, bool IsForClients);
 
-/// <summary>Where a broker keeps its messages.</summary>
 /// <param name="WriteProblem">Why nothing can be written there; null when it can.</param>
-/// <param name="FreeBytes">What is free on its disk.</param>
-/// <param name="TotalBytes">How large that disk is.</param>
 internal sealed record StoreFacts(string Path, string? WriteProblem, long FreeBytes, long TotalBytes);
 
-/// <summary>The machine that the nodes run on.</summary>
-/// <param name="MemoryBytes">What it has.</param>
 /// <param name="LimitBytes">What a control group leaves of it; null when none does.</param>
 /// <param name="HeapBytes">The most that one node's heap may take, on average; null for nodes that have none of a fixed size.</param>
-/// <param name="Nodes">How many nodes share it.</param>
 internal sealed record MachineFacts(long MemoryBytes, long? LimitBytes, long? HeapBytes, int Nodes);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using RocketAspire.Clusters.Doctor.Checks;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor;
 

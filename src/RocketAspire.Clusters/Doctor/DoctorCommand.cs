@@ -1,20 +1,16 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary><c>--doctor --namesrv ip:port;ip:port</c>: examines a cluster that runs already, wherever it is, and starts nothing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DoctorCommand
+internal static class DoctorCommand
 {
     public const string Switch = "--doctor";
     public const string NameServersSwitch = "--namesrv";
@@ -22,7 +18,6 @@ public static class DoctorCommand
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs it when the arguments ask for it.</summary>
-    /// <param name="args">The command line.</param>
     /// <param name="output">Takes the findings.</param>
     /// <param name="errors">Takes the progress, and the line that says why nothing could be examined.</param>
     /// <returns>0 nothing fails, 1 something does, 2 the arguments can't be used; null when it wasn't asked for.</returns>
@@ -33,9 +28,6 @@ public static class DoctorCommand
         CancellationToken cancellationToken = default
     )
     {
-        ArgumentNullException.ThrowIfNull(args);
-        ArgumentNullException.ThrowIfNull(output);
-        ArgumentNullException.ThrowIfNull(errors);
         if (!args.Contains(NameServersSwitch)) return null;
         if (args is not ([Switch, NameServersSwitch, _] or [NameServersSwitch, _, Switch]))
         {
@@ -62,18 +54,6 @@ public static class DoctorCommand
             .ConfigureAwait(false);
         foreach (var line in DoctorReport.Lines(findings)) await output.WriteLineAsync(line.TrimEnd()).ConfigureAwait(false);
         return DoctorReport.HasFailed(findings) ? 1 : 0;
-    }
-
-    /// <summary>Examines a cluster that runs already.</summary>
-    /// <param name="options">How to reach it.</param>
-    public static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
-        RocketMQClientOptions options,
-        CancellationToken cancellationToken = default
-    )
-    {
-        var connection = new RocketMQConnection(options);
-        await using (connection.ConfigureAwait(false))
-            return await ExamineAsync(connection, new(), static _ => { }, cancellationToken).ConfigureAwait(false);
     }
 
     /// <param name="scope">Names the broker groups that must run.</param>

@@ -1,12 +1,9 @@
 using System.Globalization;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor;
 
-/// <summary>Formats findings as lines of text.</summary>
 internal static class DoctorReport
 {
-    /// <param name="showsOk">Whether to include the checks that passed.</param>
     public static IEnumerable<string> Lines(IReadOnlyList<DoctorFinding> findings, bool showsOk = true, string command = "doctor")
     {
         foreach (var finding in findings)
@@ -22,7 +19,6 @@ internal static class DoctorReport
         );
     }
 
-    /// <summary>What it is, and what to do about it.</summary>
     public static IEnumerable<string> Lines(DoctorFinding finding)
     {
         yield return $"{Word(finding.Severity),-5} {finding.Check,-12} {finding.Message}";

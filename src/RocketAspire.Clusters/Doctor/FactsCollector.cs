@@ -4,12 +4,10 @@ using RocketAspire.Client;
 using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations.Health;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Clusters.Doctor;
 
@@ -24,8 +22,6 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
 
     private readonly RocketMQAdmin _admin = new(connection);
 
-    /// <param name="topology">The nodes to ask.</param>
-    /// <param name="storesAreHere">Whether the brokers' folders are folders of this machine.</param>
     public async Task<ClusterFacts> CollectAsync(ClusterTopology topology, bool storesAreHere, CancellationToken cancellationToken)
     {
         var nameServers = Task.WhenAll(topology.NameServers.Select(n => AskAsync(n, cancellationToken)));

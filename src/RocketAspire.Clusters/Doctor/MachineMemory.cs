@@ -6,7 +6,6 @@ namespace RocketAspire.Clusters.Doctor;
 /// <param name="root">The root of the file system, for tests.</param>
 internal sealed class MachineMemory(string root = "/")
 {
-    /// <summary>Bytes; what .NET knows where the system doesn't tell.</summary>
     public long Total()
     {
         foreach (var line in Read("proc/meminfo").Split('\n'))

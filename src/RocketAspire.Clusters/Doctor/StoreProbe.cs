@@ -3,7 +3,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Clusters.Doctor;
 
-/// <summary>Looks at a store's folder from outside.</summary>
 internal static class StoreProbe
 {
     /// <summary>Examines the folder or its nearest existing parent, because a node that didn't start may not have created it.</summary>

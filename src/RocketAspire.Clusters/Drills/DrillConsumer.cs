@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Clusters.Drills;
 
 /// <summary>A consumer group that reads the first messages and stops, and later looks at what the nodes deliver.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimeProvider time, Action<string> say)
 {
     /// <summary>A node that has just got its role needs a moment to index its log.</summary>
@@ -15,10 +14,8 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
 
     private long _offset;
 
-    /// <inheritdoc cref="DrillVerdict.LostOffset"/>
     public string? LostOffset { get; private set; }
 
-    /// <inheritdoc cref="DrillVerdict.HasAskedReplica"/>
     public bool HasAskedReplica { get; private set; }
 
     /// <summary>Consumes what the queue has, stores the offset, and gives the replicas one copying interval to get it.</summary>
@@ -71,7 +68,6 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
     }
 
     /// <summary>Reads from the node that leads after the outage, and checks its offset.</summary>
-    /// <exception cref="DrillException">The node doesn't answer.</exception>
     public async Task<IReadOnlyList<int>> ReadAllAsync(string leader, IReadOnlyList<int> expected, CancellationToken token)
     {
         var (numbers, _, why) = await ReadAsync(leader, expected, 2 * ForRequests, token).ConfigureAwait(false);

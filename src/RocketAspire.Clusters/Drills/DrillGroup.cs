@@ -6,9 +6,7 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Drills;
 
-/// <summary>One look at the drilled group.</summary>
 /// <param name="Replicas">The leader, and the replicas that keep up.</param>
-/// <param name="Faults">What is wrong with the others.</param>
 internal sealed record GroupLook(ReplicaGroup Replicas, IReadOnlyList<ReplicationFault> Faults, GroupPromise Promise)
 {
     public ReplicaNode Leader => Replicas.Leader;
@@ -19,7 +17,6 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
 {
     private readonly RocketMQAdmin _admin = new(connection);
 
-    /// <exception cref="OperationException">The name servers list none.</exception>
     public async Task<string> LeaderAsync(CancellationToken token)
     {
         var info = await _admin.GetClusterInfoAsync(token).ConfigureAwait(false);

@@ -5,11 +5,8 @@ using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Clusters.Drills;
 
@@ -41,7 +38,6 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
         }
     }
 
-    /// <inheritdoc cref="LimitedWait.TryAsync"/>
     public Task<string?> WaitAsync(Func<Task<string?>> whyNot, TimeSpan limit, CancellationToken token) =>
         new LimitedWait(limit, connection.Options.Time) { BetweenLooks = BetweenAttempts }.TryAsync(() => ReasonAsync(whyNot), Name, token);
 
@@ -67,7 +63,6 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
         return route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == nodes.Group)?.BrokerAddrs ?? [];
     }
 
-    /// <exception cref="OperationException">The name servers list none.</exception>
     public async Task<string> MasterAsync(CancellationToken token) =>
         (await RouteAsync(token).ConfigureAwait(false)).GetValueOrDefault(0)
         ?? throw new OperationException(Refusals.NoMaster, nodes.Group);
@@ -88,7 +83,6 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
         return await _sender.SendAsync(address, new MessageQueue(Name, nodes.Group, 0), message, token).ConfigureAwait(false);
     }
 
-    /// <summary>Reads the whole queue from one node.</summary>
     /// <param name="group">By default one that each broker has.</param>
     /// <returns>The numbers of the messages, and the offset after the last one.</returns>
     public async Task<(List<int> Numbers, long End)> ReadAsync(string address, CancellationToken token, string group = GroupNames.Tools)

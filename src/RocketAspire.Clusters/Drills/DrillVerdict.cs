@@ -4,9 +4,7 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Drills;
 
-/// <summary>What a drill has measured.</summary>
 /// <param name="Before">The group just before the stop.</param>
-/// <param name="StopVerb">See <see cref="IDrillNodes.StopVerb"/>.</param>
 internal sealed record DrillVerdict(GroupLook Before, string StopVerb)
 {
     public string Group => Before.Replicas.Name;

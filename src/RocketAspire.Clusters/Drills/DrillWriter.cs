@@ -1,6 +1,5 @@
 namespace RocketAspire.Clusters.Drills;
 
-/// <summary>An acknowledged message.</summary>
 /// <param name="SentAt">The timestamp of the attempt that succeeded.</param>
 /// <param name="At">The timestamp of the answer.</param>
 internal sealed record DrillReceipt(int Number, string Address, long SentAt, long At);
@@ -37,7 +36,6 @@ internal sealed class DrillWriter(DrillQueue queue, TimeProvider time)
         return Enumerable.Range(first, last - first).Max(index => time.GetElapsedTime(receipts[index].At, receipts[index + 1].At));
     }
 
-    /// <summary>Sends until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken token)
     {
         while (!token.IsCancellationRequested)

@@ -30,7 +30,6 @@ internal sealed class FailoverDrill
     private readonly DrillConsumer _consumer;
 
     /// <param name="startLimit">How long the stopped node may take to come back.</param>
-    /// <param name="say">Receives the progress.</param>
     public FailoverDrill(RocketMQConnection connection, IDrillNodes nodes, TimeSpan startLimit, Action<string> say)
     {
         (_connection, _nodes, _startLimit, _say, _time) = (connection, nodes, startLimit, say, connection.Options.Time);
@@ -97,7 +96,6 @@ internal sealed class FailoverDrill
         };
     }
 
-    /// <summary>Returns when the stopped node is back, and the group acknowledges messages.</summary>
     private async Task<DrillVerdict> FailOverAsync(CancellationToken token)
     {
         // The group may have lost a node, or elected another leader, during the wait for the replicas.

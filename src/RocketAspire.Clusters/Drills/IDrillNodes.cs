@@ -3,7 +3,6 @@ namespace RocketAspire.Clusters.Drills;
 /// <summary>The nodes of the broker group that a drill tries, with its caller's means to stop and start them.</summary>
 internal interface IDrillNodes
 {
-    /// <summary>The group's <c>brokerName</c>.</summary>
     string Group { get; }
 
     /// <summary>The address with which each node registers, by the node's name. A container may have another one after its start.</summary>
@@ -19,7 +18,6 @@ internal interface IDrillNodes
     /// <exception cref="DrillException">They can't do without the node.</exception>
     Task PrepareAsync(string node, CancellationToken token) => Task.CompletedTask;
 
-    /// <summary>Returns when the node's process has ended.</summary>
     Task StopAsync(string node, CancellationToken token);
 
     /// <summary>Starts the node with its data, also after a stop that has failed or was interrupted.</summary>
@@ -39,6 +37,5 @@ internal interface IDrillNodes
 /// <summary>The drill couldn't measure. The message says why, and in which state the cluster is.</summary>
 internal sealed class DrillException(string message, Exception? cause = null) : InvalidOperationException(message, cause)
 {
-    /// <summary>The drill refuses to stop a node.</summary>
     public static DrillException Keeps(string node, string why) => new($"{node} keeps running, because {why}");
 }

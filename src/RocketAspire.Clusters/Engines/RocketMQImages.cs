@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
-namespace RocketAspire.Hosting.Engines;
+namespace RocketAspire.Clusters.Engines;
 
 /// <summary>The images of real RocketMQ: the one place that pins them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RocketMQImages
+internal static class RocketMQImages
 {
     /// <summary>Name servers, brokers and proxies.</summary>
     public const string Image = "apache/rocketmq";

@@ -1,11 +1,9 @@
 using System.Globalization;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Lint;
 
-/// <summary>The rules for a broker's whole file: values without effect, and harmful combinations.</summary>
 internal static class BrokerRules
 {
     public const string WaitsForNoSlave =
@@ -31,6 +29,7 @@ internal static class BrokerRules
             .. Sizes(file, settings),
             .. Times(file, settings),
             .. Disk(file, settings),
+            .. FirstUsers(file, settings),
             .. settings.ReleaseProblems(),
         ];
     }
@@ -118,7 +117,7 @@ internal static class BrokerRules
             yield return Warn(file, key, "is for masters with slaves, and a DLedger group elects its leader; leave the line out");
     }
 
-    private static bool IsOn(PropertiesFile file, BrokerConfKey key) => bool.TryParse(file.Get(key.Name), out var isOn) && isOn;
+    public static bool IsOn(PropertiesFile file, BrokerConfKey key) => bool.TryParse(file.Get(key.Name), out var isOn) && isOn;
 
     private static IEnumerable<ConfProblem> Controlled(PropertiesFile file, BrokerSettings settings)
     {
@@ -247,6 +246,17 @@ internal static class BrokerRules
             ratio,
             "only says when old files are deleted early, at 95 % at most; Apache's broker still refuses sends with \"disk full\" above "
                 + "90 %, so make room on the disk");
+    }
+
+    private static IEnumerable<ConfProblem> FirstUsers(PropertiesFile file, BrokerSettings settings)
+    {
+        var users = AuthConf.ReadFirstUsers(settings, out var unreadable);
+        if (unreadable is var (key, text)) yield return Error(file, key, text);
+        if (users is not [var first, var inner] || first.AccessKey != inner.AccessKey || first.SecretKey == inner.SecretKey) yield break;
+        yield return Error(
+            file,
+            AuthConf.InnerClientAuthenticationCredentials,
+            "gives the user of initAuthenticationUser another password, so other nodes refuse this one; write the same password in both");
     }
 
     private static IEnumerable<ConfProblem> Times(PropertiesFile file, BrokerSettings settings)

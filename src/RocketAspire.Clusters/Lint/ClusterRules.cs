@@ -1,6 +1,4 @@
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Lint;

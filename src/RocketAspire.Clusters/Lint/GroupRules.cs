@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Lint;
@@ -8,11 +8,10 @@ namespace RocketAspire.Clusters.Lint;
 /// <param name="MayBeElsewhere">A node that wasn't given would make the group right, as with the files of one host.</param>
 internal sealed record GroupFinding(BrokerNode Node, BrokerConfKey Key, string Message, bool MayBeElsewhere = false);
 
-/// <summary>The rules for the groups of one cluster, which the linter and adoption share.</summary>
-/// <remarks>
+/// <summary>
 /// Adoption refuses each finding. The linter fails only for those that the files of other hosts wouldn't explain, so a slave without a
 /// master is an error only if it is named after one, such as broker-a-s.
-/// </remarks>
+/// </summary>
 internal static partial class GroupRules
 {
     private const string Remedy = "give a slave the brokerName of its master";

@@ -50,13 +50,20 @@ internal static class KeyRules
         }
     }
 
-    private static string? WhyUnprotected(PropertiesFile file, BrokerConfKey key, PropertyLine line) =>
-        !line.Value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) ? null
-        : key == BrokerConf.AclEnable ? "is ignored from 5.3.3 on, and the broker then serves every client; use authenticationEnabled there"
-        : (key == AuthConf.AuthenticationEnabled || key == AuthConf.AuthorizationEnabled)
-            && key.Name.Replace("Enabled", "MetadataProvider", StringComparison.Ordinal) is var store && file.Get(store) is null
-            ? $"needs {store} too; without it Apache's broker doesn't start"
-            : null;
+    private static string? WhyUnprotected(PropertiesFile file, BrokerConfKey key, PropertyLine line)
+    {
+        if (!line.Value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase)) return null;
+        if (key == BrokerConf.AclEnable)
+        {
+            return BrokerRules.IsOn(file, AuthConf.AuthenticationEnabled)
+                ? "is ignored from 5.3.3 on, where only the users of authenticationEnabled count"
+                : "is ignored from 5.3.3 on, and the broker then serves every client; use authenticationEnabled there";
+        }
+
+        if (key != AuthConf.AuthenticationEnabled && key != AuthConf.AuthorizationEnabled) return null;
+        var store = key.Name.Replace("Enabled", "MetadataProvider", StringComparison.Ordinal);
+        return file.Get(store) is null ? $"needs {store} too; without it Apache's broker doesn't start" : null;
+    }
 
     private static string? WrongValue(BrokerConfKey key, string value)
     {

@@ -1,23 +1,15 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
-/// <summary><c>--lint FILE…|DIR</c>: the linter from the command line.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LintCommand
+internal static class LintCommand
 {
     public const string Switch = "--lint";
 
     private static readonly string[] Endings = [".properties", ".conf"];
 
-    /// <summary>Runs the linter when the arguments ask for it.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="resolve">Where a path that the user gave leads.</param>
-    /// <param name="output">Takes the remarks.</param>
-    /// <param name="errors">Takes the line that says why nothing could be checked.</param>
     /// <returns>0 clean or only advice, 1 remarks, 2 the arguments or files can't be used; null when it wasn't asked for.</returns>
     public static int? Run(IReadOnlyList<string> args, Func<string, string> resolve, TextWriter output, TextWriter errors)
     {
@@ -41,8 +33,6 @@ public static class LintCommand
         return Report(remarks, files, output);
     }
 
-    /// <summary>Tells remarks and their number.</summary>
-    /// <returns>The exit code.</returns>
     internal static int Report(IReadOnlyList<LintRemark> remarks, int files, TextWriter output)
     {
         foreach (var remark in remarks) output.WriteLine(remark);
@@ -57,11 +47,8 @@ public static class LintCommand
 
     internal static bool HasFailed(IEnumerable<LintRemark> remarks) => remarks.Any(static remark => !remark.IsAdvice);
 
-    /// <summary>Checks files, and those of folders.</summary>
     /// <param name="paths">As the user gave them.</param>
-    /// <param name="resolve">Where such a path leads.</param>
     /// <returns>The remarks and the number of files.</returns>
-    /// <exception cref="RocketMQSettingException">A path can't be read, or there is no file to check.</exception>
     public static (IReadOnlyList<LintRemark> Remarks, int Files) Check(IEnumerable<string> paths, Func<string, string> resolve)
     {
         var files = new List<(string Name, byte[] Content)>();

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Lint;
 
-/// <summary>The program that reads a file.</summary>
 internal enum LintFileKind
 {
     Broker,

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Lint;
 
-/// <summary>The rules for the whole file of a name server or controller.</summary>
 internal static class NameServerRules
 {
     private static readonly string[] DLedgerKeys =

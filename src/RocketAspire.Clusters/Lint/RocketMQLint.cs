@@ -1,16 +1,10 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Lint;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
-/// <summary>One remark of the linter.</summary>
-/// <param name="File">As it was given.</param>
 /// <param name="Line">From 1; 1 when the remark is about something that isn't there.</param>
 /// <param name="Severity">Whether a node can start with it.</param>
-/// <param name="Message">What is wrong and what to write instead.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LintRemark(string File, int Line, ConfSeverity Severity, string Key, string Message)
+internal sealed record LintRemark(string File, int Line, ConfSeverity Severity, string Key, string Message)
 {
     /// <summary>Whether the file is right for some releases, or with further files. Such a warning doesn't change the exit code.</summary>
     internal bool IsAdvice { get; init; }
@@ -21,10 +15,8 @@ public sealed record LintRemark(string File, int Line, ConfSeverity Severity, st
 
 /// <summary>Reads RocketMQ's properties files, generated or written by hand, and reports what their authors probably didn't mean.</summary>
 /// <remarks>It warns about each file that it doesn't check, such as plain_acl.yml.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RocketMQLint
+internal static class RocketMQLint
 {
-    /// <summary>Checks files, each alone and all together.</summary>
     /// <param name="files">Names and contents. Files count as one cluster when they lie in one folder or name the same address, and as
     /// one machine when they have the same <c>brokerIP1</c> or the same host among their peers.</param>
     /// <returns>The remarks in the files' and lines' order.</returns>

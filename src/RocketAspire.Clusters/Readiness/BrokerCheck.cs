@@ -1,24 +1,19 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>The two questions that readiness puts to a broker. Each answer is a problem in one clause, or null.</summary>
 internal interface IBrokerCheck
 {
-    /// <inheritdoc cref="ProbeResult.Takeover"/>
     ReportedTakeover? Takeover => null;
 
-    /// <summary>Why the broker can't store messages.</summary>
     Task<string?> StoreProblemAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>Why a master or leader doesn't take messages as safely as its group promises.</summary>
     Task<string?> WriteProblemAsync(string address, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="NodeProbe.Forget"/>
     void Forget();
 }
 

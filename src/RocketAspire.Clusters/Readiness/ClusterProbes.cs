@@ -2,7 +2,7 @@ using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Access;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Clusters.Readiness;
 

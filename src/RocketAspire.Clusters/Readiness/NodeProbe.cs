@@ -1,16 +1,12 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Clusters.Readiness;
 
-/// <summary>What a probe has learned of one node.</summary>
 /// <param name="Problem">What is missing, in one clause; null when the node is ready.</param>
-/// <param name="IsReachable">Whether the node has answered.</param>
 /// <param name="IsAboutOthers">Whether the node itself is well and the problem names other nodes.</param>
 /// <param name="Leads">Whether the node leads its group; null when the answer doesn't say.</param>
 internal readonly record struct ProbeResult(string? Problem, bool IsReachable = true, bool IsAboutOthers = false, bool? Leads = null)

@@ -1,8 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Readiness;
 
@@ -21,7 +22,6 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
     public bool IsFile => System.IO.Path.GetFileName(Path) == ToolsFile.Name;
 
     /// <summary>Null when no broker asks for an account.</summary>
-    /// <param name="dataPath">Its data folder.</param>
     public static ProbeAccount? Of(ClusterTopology topology, string dataPath)
     {
         if (topology.Access is { } access) return new(access.Nodes, DataFolder.ConfigFile(dataPath, topology.Brokers[0]));
@@ -41,7 +41,6 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
     /// <summary>
     /// The accounts that brokers ask for, so that a proxy before them asks for the same; null when none does, or the file isn't there.
     /// </summary>
-    /// <param name="dataPath">Its data folder.</param>
     public static string? RulesOf(ClusterTopology topology, string dataPath) => topology.Brokers
         .Where(static broker => broker.Settings.Get(BrokerConf.AclEnable))
         .Select(broker => System.IO.Path.GetFullPath(System.IO.Path.Combine(Folder(broker, dataPath), "plain_acl.yml")))
@@ -84,7 +83,7 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
     {
         try
         {
-            return File.Exists(path) ? ToolsFile.Read(File.ReadAllBytes(path), out _) : null;
+            return File.Exists(path) ? ToolsFile.Read(EditedFile.ReadBytes(path, ToolsFile.MaxBytes), out _) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

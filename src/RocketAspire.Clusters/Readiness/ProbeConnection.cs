@@ -1,11 +1,8 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Clusters.Readiness;
 
-/// <summary>The connection through which probes and the doctor ask the nodes.</summary>
 internal static class ProbeConnection
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);

@@ -1,6 +1,6 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Client;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Clusters.Readiness;
 

@@ -1,6 +1,4 @@
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Settings;

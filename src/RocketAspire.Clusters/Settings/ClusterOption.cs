@@ -1,10 +1,8 @@
 using System.Globalization;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>The commands of <c>rocketmq</c> that take an option. An AppHost takes all options.</summary>
 [Flags]
 internal enum ToolCommands
 {
@@ -13,7 +11,6 @@ internal enum ToolCommands
     Publish = 2,
 }
 
-/// <summary>One row of <see cref="ClusterOptions"/>.</summary>
 /// <param name="Name">In lower case with hyphens, as the switch has it: <c>data-path</c>.</param>
 /// <param name="ValueName">What stands for the value in a help text; empty for a switch that needs no value.</param>
 /// <param name="Help">Includes the default.</param>
@@ -27,7 +24,6 @@ internal abstract record ClusterOption(string Name, string ValueName, string Hel
 
     public bool IsFlag => ValueName.Length == 0;
 
-    /// <exception cref="RocketMQSettingException">The value isn't allowed; the message names the allowed ones.</exception>
     public abstract object? Parse(GivenSetting given);
 }
 
@@ -43,7 +39,6 @@ internal sealed record OptionType<T>(string ValueName, Func<GivenSetting, T> Par
     public OptionType<TResult> As<TResult>(Func<T, TResult> convert) => new(ValueName, given => convert(Parse(given)));
 }
 
-/// <summary>The types that several options have.</summary>
 internal static class OptionTypes
 {
     public static OptionType<bool?> TrueOrFalse => OneOf(["true", "false"]).As(static text => (bool?)(text == "true"));

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Engines;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 using static RocketAspire.Clusters.Settings.OptionTypes;
 
@@ -10,7 +9,7 @@ namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// The table of a cluster's options. The switches, configuration keys and help of an AppHost and the options of <c>rocketmq up</c> and
-/// <c>rocketmq publish</c> come from it. <see cref="RocketMQSettings.Get"/> returns the value of a row.
+/// <c>rocketmq publish</c> come from it. <see cref="RocketMQSettings"/> has their values.
 /// </summary>
 /// <remarks>
 /// So an option means the same in each program. A new option is one row and the code that reads it; <c>PlanOptions.With</c> is the place
@@ -122,9 +121,6 @@ internal static class ClusterOptions
 
     public static readonly ClusterOption<bool?> Dashboard = Add("dashboard", TrueOrFalse,
         "Aspire's dashboard, at http://127.0.0.1:18888 plus the port offset; in containers and when published, Apache's", InPublish);
-
-    public static readonly ClusterOption<bool?> AspireDashboard = Add("aspire-dashboard", Flag,
-        "Has no effect any more: the dashboard is Aspire's own");
 
     public static readonly ClusterOption<bool?> Telemetry = Add("telemetry", TrueOrFalse,
         "Nodes and proxy send metrics, logs and traces to the dashboard (default: with --sample)");

@@ -1,12 +1,8 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Engines;
+using RocketAspire.Clusters.Engines;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
-/// <summary>What the user chose for the engine <c>container</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ContainerSettings
+internal sealed record ContainerSettings
 {
     /// <summary><c>docker</c> or <c>podman</c>; null means the first that answers.</summary>
     public string? Program { get; init; }
@@ -47,7 +43,6 @@ public sealed record ContainerSettings
     /// <summary>Whether Apache's dashboard runs beside the cluster; null means unless a test runs the AppHost.</summary>
     public bool? Dashboard { get; init; }
 
-    /// <summary>Whether RocketMQ's proxy for gRPC clients runs beside the cluster.</summary>
     public bool Proxy { get; init; }
 
     /// <summary>Where Apache's images are. Docker takes it for granted, Podman asks which registry is meant.</summary>
@@ -59,22 +54,6 @@ public sealed record ContainerSettings
 
     public string FullDashboardImage =>
         WithRegistry(Registry ?? DefaultRegistry, WithTag(RocketMQImages.DashboardImage, RocketMQImages.DashboardTag));
-
-    internal static ContainerSettings Of(RocketMQSettings settings) => new()
-    {
-        Program = settings.Get(ClusterOptions.ContainerEngine),
-        Image = settings.Get(ClusterOptions.Image),
-        ImageTag = settings.Get(ClusterOptions.ImageTag),
-        Registry = settings.Get(ClusterOptions.ImageRegistry),
-        Heap = HeapOptions.Complete(settings.Get(ClusterOptions.Heap)),
-        IsHeapChosen = settings.Given.Any(static setting => setting.Name == ClusterOptions.Heap.Name),
-        OffsetsRepair = settings.Get(ClusterOptions.OffsetsRepair),
-        Network = settings.Get(ClusterOptions.Network),
-        OnHostNetwork = settings.Get(ClusterOptions.Network) == "host",
-        Volumes = settings.Get(ClusterOptions.Volumes),
-        Dashboard = settings.Get(ClusterOptions.Dashboard),
-        Proxy = settings.Get(ClusterOptions.Proxy) == true,
-    };
 
     private static string WithTag(string image, string? tag)
     {

@@ -1,13 +1,11 @@
 using System.Reflection;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>The folder that holds the nodes' folders.</summary>
 internal static class DataFolder
 {
     /// <summary>A start writes a few megabytes; less room than this and the first messages already fail.</summary>
@@ -15,8 +13,6 @@ internal static class DataFolder
 
     public const string BrokerFile = "broker.conf";
 
-    /// <summary>Opens the folder the user wants kept.</summary>
-    /// <exception cref="RocketMQSettingException">It can't be used; one line says why.</exception>
     public static string Open(string path, Assembly? appHost)
     {
         var full = Resolve(path, appHost);

@@ -4,7 +4,6 @@ namespace RocketAspire.Clusters.Settings;
 internal static class FolderFiles
 {
     /// <summary>Follows a link only when it leads out of the root and not above it, and no further link behind it.</summary>
-    /// <exception cref="IOException">A folder can't be read.</exception>
     public static IEnumerable<string> Below(string root) =>
         Below(root, Path.GetFullPath(root), followsLinks: true).Order(StringComparer.Ordinal);
 

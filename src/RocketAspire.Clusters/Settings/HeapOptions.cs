@@ -2,7 +2,6 @@ using System.Globalization;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>Reads the JVM's options that say how much memory a node may take, such as <c>-Xms256m -Xmx512m</c>.</summary>
 internal static class HeapOptions
 {
     private const long UsualLeast = 256L << 20;

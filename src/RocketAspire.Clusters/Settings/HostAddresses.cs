@@ -2,18 +2,15 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>The machines that a cluster is published for.</summary>
 internal static class HostAddresses
 {
     public const string Allowed = "IPv4 addresses separated by commas";
 
     /// <summary>Reads a list of addresses and names. A publish refuses the names unless its cluster was adopted with some.</summary>
-    /// <exception cref="RocketMQSettingException">It is no such list.</exception>
     public static ImmutableArray<string> Parse(GivenSetting given)
     {
         var hosts = AddressText.Clean(given.Value).Split([',', ';'], StringSplitOptions.TrimEntries);
@@ -23,7 +20,6 @@ internal static class HostAddresses
     }
 
     /// <summary>Reads pairs of the form <c>broker-a=10.0.0.1</c>. The last one for a node wins.</summary>
-    /// <exception cref="RocketMQSettingException">It is no such list.</exception>
     public static ImmutableDictionary<string, string> ParseAssignments(GivenSetting given) =>
         given.Value.Split(',').Aggregate(ImmutableDictionary<string, string>.Empty, (all, pair) =>
             pair.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } node, var host] && IsAddressOrName(host)
@@ -31,7 +27,6 @@ internal static class HostAddresses
                 : throw OptionTypes.Refusal(given, "pairs such as broker-a=10.0.0.1, separated by commas"));
 
     /// <summary>Reads pairs of the form <c>10.0.0.1=10.0.0.5</c>. Only a former host may be a name.</summary>
-    /// <exception cref="RocketMQSettingException">It is no such list.</exception>
     public static ImmutableDictionary<string, string> ParseReplacements(GivenSetting given)
     {
         var pairs = AddressText.Clean(given.Value).Split(',')

@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
@@ -19,7 +18,6 @@ internal static class KeptTables
     private static readonly TimeSpan ClearlyNewer = TimeSpan.FromSeconds(5);
 
     /// <summary>The planned settings, with each of <see cref="TableSettings"/> that the store needs and the plan leaves open.</summary>
-    /// <exception cref="IOException">The broker's file can't be read.</exception>
     public static PropertiesFile Keep(BrokerNode node, ClusterTopology topology, string dataPath)
     {
         var kept = Losses(node, topology, dataPath).Where(loss => node.Conf.Get(loss.Key) is null);
@@ -28,7 +26,6 @@ internal static class KeptTables
     }
 
     /// <exception cref="RocketMQSettingException">The plan would separate a broker from its tables.</exception>
-    /// <exception cref="IOException">A broker's file can't be read.</exception>
     public static void Check(ClusterTopology topology, string dataPath)
     {
         foreach (var node in topology.Brokers)
@@ -45,7 +42,6 @@ internal static class KeptTables
     /// Gives a stopped broker the offsets of its last run in the file that it will read. Containers and published nodes do the same with
     /// <c>carry_offsets</c> in <c>access.sh</c>.
     /// </summary>
-    /// <exception cref="IOException">The file can't be written.</exception>
     public static void CarryOffsets(BrokerNode node, ClusterTopology topology, Action<string> report)
     {
         if (!HasApacheTables(topology) || !IsHere(node)) return;

@@ -1,6 +1,8 @@
 using System.Text;
+using RocketAspire.Hosting;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Clusters.Settings;
 
@@ -30,8 +32,6 @@ internal sealed class NodeSettingsFile
     private readonly PropertiesFile _record;
     private readonly List<PropertyLine> _changes;
 
-    /// <param name="defaultKeys">The planned keys whose changes stay.</param>
-    /// <exception cref="IOException">The file or its record can't be read.</exception>
     public NodeSettingsFile(string path, PropertiesFile planned, SettingsCatalogue catalogue, IReadOnlyList<string> defaultKeys)
     {
         (_path, _planned, _catalogue, _defaultKeys) = (path, planned, catalogue, defaultKeys);
@@ -57,14 +57,19 @@ internal sealed class NodeSettingsFile
     private bool HasRecord => _record.Lines.Count > 0;
 
     /// <summary>Reads a file as its node does; a missing file is empty.</summary>
-    public static PropertiesFile Read(string path, SettingsCatalogue catalogue) =>
-        File.Exists(path) ? SettingsFile.Read(File.ReadAllBytes(path), catalogue).Pairs : PropertiesFile.Empty;
+    /// <exception cref="RocketMQSettingException">A start would discard the user's changes, because they aren't UTF-8.</exception>
+    public static PropertiesFile Read(string path, SettingsCatalogue catalogue)
+    {
+        if (!File.Exists(path)) return PropertiesFile.Empty;
+        var file = SettingsFile.Read(EditedFile.ReadBytes(path), catalogue);
+        if (file.Failure is { Message: WrittenText.NotUtf8 } failure) throw new RocketMQSettingException($"{path}: {failure}");
+        return file.Pairs;
+    }
 
     public static PropertiesFile Append(PropertiesFile file, IEnumerable<PropertyLine> lines) =>
         PropertiesFile.From(file.Lines.Concat(lines).Select(static line => KeyValuePair.Create(line.Key, line.Value)));
 
     /// <param name="report">Gets one line for each change that doesn't stay.</param>
-    /// <exception cref="IOException">The file can't be written.</exception>
     public void Write(Action<string> report)
     {
         foreach (var line in _changes)

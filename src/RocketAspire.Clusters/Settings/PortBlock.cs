@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Clusters.Settings;
@@ -19,7 +19,6 @@ namespace RocketAspire.Clusters.Settings;
 /// </remarks>
 internal sealed class PortBlock : IDisposable
 {
-    /// <summary>The number of ports in a block of consecutive ones.</summary>
     public const int Size = 50;
 
     /// <summary>No such block starts at a lower port, and each starts at a multiple of <see cref="Size"/>.</summary>
@@ -49,7 +48,6 @@ internal sealed class PortBlock : IDisposable
     /// <summary>An AppHost reserves before its plan is complete. Two DLedger groups and their leaders' addresses need this many.</summary>
     private const int ClaimedBrokers = 8;
 
-    /// <summary>The first of the ports of proxy, console and sample.</summary>
     private const int FirstCompanionPort = 8080;
 
     // Processes that start together try different blocks first, and a process doesn't soon return to a block that it has released.
@@ -70,7 +68,6 @@ internal sealed class PortBlock : IDisposable
     private static string FolderPath => Path.Combine(SystemFiles.Current.SharedTemporaryFolder, "rocketaspire-ports");
 
     /// <summary>Takes the first block that no AppHost holds and whose ports are free.</summary>
-    /// <param name="isFree">Whether all ports are free at that offset.</param>
     /// <exception cref="RocketMQSettingException">All are taken.</exception>
     public static PortBlock Reserve(Func<int, bool> isFree)
     {
@@ -93,7 +90,6 @@ internal sealed class PortBlock : IDisposable
     /// <summary>Takes the usual ports, which are no block; null when another AppHost has them.</summary>
     public static PortBlock? TryUsual() => TryLock(UsualPath()) is { } held ? new PortBlock(held, 0) : null;
 
-    /// <summary>Whether another AppHost has the usual ports.</summary>
     public static bool IsUsualTaken()
     {
         using var held = TryLock(UsualPath());

@@ -1,35 +1,28 @@
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>Finds ports that someone else holds, before anything starts.</summary>
 internal static class PortCheck
 {
     /// <summary>Looks at the ports of all nodes; a proxy that can't listen keeps no cluster from running.</summary>
-    /// <returns>One line for the first taken port, or null.</returns>
     public static string? FirstTaken(ClusterTopology topology, string bindAddress) =>
         FirstTaken(topology.NodePorts(), bindAddress);
 
     /// <summary>Looks at the ports that one node opens at its start. Its group's address may be another node's by now.</summary>
-    /// <returns>One line for the first taken port, or null.</returns>
-    /// <param name="bindAddress">The address that nodes listen on.</param>
-    /// <param name="node">The node's advertised address.</param>
     public static string? FirstTaken(ClusterTopology topology, string bindAddress, string node)
     {
         var name = topology.NameServers.FirstOrDefault(n => n.Address == node)?.Name ?? topology.Brokers.First(b => b.Address == node).Name;
         return FirstTaken(topology.NodePorts().Where(p => p.Node == name && p.Setting != NodeView.LeaderAddress), bindAddress);
     }
 
-    /// <returns>One line for the first taken port of the sample's, or null.</returns>
     public static string? FirstTaken(IEnumerable<int> samplePorts) =>
         samplePorts.Select(port => Describe(IPAddress.Loopback, "of the sample", port)).FirstOrDefault(static taken => taken is not null);
 
     /// <returns>One line when the port of what runs beside the cluster is taken, or null. The cluster runs without it.</returns>
-    /// <param name="address">The address that it would listen on.</param>
     /// <param name="setting">Its switch: <c>console</c>, <c>proxy</c>.</param>
     /// <param name="name">What it is to its user.</param>
     public static string? OptionalPortTaken(string address, int port, string setting, string name)
@@ -51,7 +44,6 @@ internal static class PortCheck
         return topology.Ports().All(p => IsFree(address, p.Port) is null);
     }
 
-    /// <summary>Whether a port of this machine's loopback address can be opened.</summary>
     public static bool IsFree(int port) => IsFree(IPAddress.Loopback, port) is null;
 
     private static string? FirstTaken(IEnumerable<(string Node, string Host, string Setting, int Port)> ports, string bindAddress) =>

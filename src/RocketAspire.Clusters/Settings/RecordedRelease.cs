@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>Finds the release for which a node's settings file was published.</summary>
 internal static class RecordedRelease
 {
     public const string RecordName = "rocketmq-record.yml";

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
@@ -14,12 +15,17 @@ namespace RocketAspire.Clusters.Settings;
 /// <c>topics.schema.json</c> describes the same keys for editors.
 /// </summary>
 /// <remarks>A test compares the table with that schema.</remarks>
-internal static class TopicsFile
+internal static partial class TopicsFile
 {
     public static readonly IReadOnlyDictionary<string, int> Permissions =
         new Dictionary<string, int> { ["rw"] = PermName.ReadWrite, ["r"] = PermName.Read, ["w"] = PermName.Write, ["none"] = 0 };
 
-    private const int MostBytes = 64 * 1024 * 1024;
+    private const int MostBytes = 16 * 1024 * 1024;
+
+    /// <summary>The YAML library needs far more memory for a value than its text has.</summary>
+    private const int MostNodes = 1_000_000;
+
+    private const string SplitAdvice = "split it, and give each part its own --prefix if you apply it with --prune";
 
     private static readonly string[] Kinds = ["normal", "fifo", "delay", "transaction", "priority", "lite"];
     private static readonly string[] Actions = ["Pub", "Sub", "Create", "Update", "Delete", "Get", "List", "All"];
@@ -90,7 +96,6 @@ internal static class TopicsFile
     }
 
     /// <param name="shown">The path as the user wrote it.</param>
-    /// <exception cref="RocketMQSettingException">The file can't be read or has a mistake; one line.</exception>
     public static DeclarationSet Read(string path, string shown)
     {
         try
@@ -107,15 +112,14 @@ internal static class TopicsFile
         }
     }
 
-    /// <inheritdoc cref="Read(string, string)"/>
     public static DeclarationSet Read(Stream input, string shown)
     {
-        using var content = new MemoryStream();
-        var buffer = new byte[64 * 1024];
-        while (content.Length <= MostBytes && input.Read(buffer) is > 0 and var length) content.Write(buffer, 0, length);
-        if (content.Length > MostBytes) throw new RocketMQSettingException($"{shown}: the file is larger than {MostBytes} bytes");
-        var root = new YamlFields(shown, Parse(WrittenText.Decode(content.ToArray()).Text, shown), "version", "topics", "groups",
-            "accounts", "$schema", YamlFields.Extensions);
+        var content = EditedFile.ReadBytes(input, MostBytes)
+            ?? throw new RocketMQSettingException($"{shown}: the file is larger than {MostBytes >> 20} MiB; {SplitAdvice}");
+        var written = WrittenText.Decode(content);
+        if (written.DoubtfulLine() is { } line) throw new RocketMQSettingException($"{shown}:{line}: {WrittenText.NotUtf8}");
+        var root = new YamlFields(shown, Parse(written.Text, shown), "version", "topics", "groups", "accounts", "$schema",
+            YamlFields.Extensions);
         if (root.Text("version") is { } version and not "1")
             throw root.Wrong("version", $"version {version} is unknown; this release reads version 1");
         return new(Topic.Read(root, "topics"), Group.Read(root, "groups"), Account.Read(root, "accounts"));
@@ -136,13 +140,18 @@ internal static class TopicsFile
         {
             var shape = new YamlShape();
             for (var parser = new Parser(new StringReader(text)); parser.MoveNext(); line = parser.Current!.End.Line)
+            {
                 shape.Check(parser.Current!);
+                if (shape.Nodes > MostNodes)
+                    throw new RocketMQSettingException($"{shown}: the file has more than {MostNodes} keys and values; {SplitAdvice}");
+            }
+
             stream.Load(new StringReader(text));
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
         {
             line = e is YamlException { Start.Line: > 1 } known ? known.Start.Line : line;
-            var advice = text.Contains("\n\t", StringComparison.Ordinal) ? "; indent with spaces, not tabs" : "";
+            var advice = AdviceFor(text, line);
             throw new RocketMQSettingException(
                 $"{shown}:{line}: this is no YAML: {e.Message.ReplaceLineEndings(" ").TrimEnd('.')}{advice}");
         }
@@ -154,6 +163,22 @@ internal static class TopicsFile
             var several => throw new RocketMQSettingException($"{shown}:{several[1].RootNode.Start.Line}: the file has a second document"),
         };
     }
+
+    private static string AdviceFor(string text, long line)
+    {
+        var lines = text.Split('\n');
+        if (BareStar().IsMatch(lines.ElementAtOrDefault((int)line - 1) ?? ""))
+            return "; YAML takes * for an alias, so write it in quotes: \"*\"";
+        if (Array.FindIndex(lines, LookAlike().IsMatch) is >= 0 and var index)
+            return $"; line {index + 1} has a non-breaking or full-width blank or colon, so type a plain one";
+        return text.Contains("\n\t", StringComparison.Ordinal) ? "; indent with spaces, not tabs" : "";
+    }
+
+    [GeneratedRegex(@"[\s\[,]\*([\s\]},]|$)")]
+    private static partial Regex BareStar();
+
+    [GeneratedRegex(@"^[^#]*[\u00a0\u3000\uff1a]")]
+    private static partial Regex LookAlike();
 
     private static void Check(DeclaredTopic topic, YamlFields fields)
     {

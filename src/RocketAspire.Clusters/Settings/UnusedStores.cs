@@ -1,5 +1,4 @@
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Settings;

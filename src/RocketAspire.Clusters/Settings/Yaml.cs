@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
 using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.EventEmitters;
 
 namespace RocketAspire.Clusters.Settings;
 
-/// <summary>Writes YAML from maps and lists, in the order in which they were made.</summary>
 internal static partial class Yaml
 {
     private static readonly ISerializer Serializer = new SerializerBuilder()
@@ -15,6 +15,9 @@ internal static partial class Yaml
         .DisableAliases()
         .WithEventEmitter(next => new TextAsWritten(next))
         .Build();
+
+    public static YamlNode? Child(YamlNode? parent, string key) =>
+        parent is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
 
     /// <summary>A map that keeps its order; pairs without a value are left out.</summary>
     public static Dictionary<string, object> Map(params (string Key, object? Value)[] pairs) =>

@@ -61,7 +61,14 @@ internal sealed class YamlFields
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number
         : throw Wrong(key, $"{key}: '{text}' is not allowed; allowed: a whole number from {min} to {max}");
 
-    public bool? Truth(string key) => Choice(key, "true", "false") is { } text ? text == "true" : null;
+    /// <summary>Also takes the words of YAML 1.1.</summary>
+    public bool? Truth(string key) => Text(key)?.ToLowerInvariant() switch
+    {
+        null => null,
+        "true" or "yes" or "on" => true,
+        "false" or "no" or "off" => false,
+        _ => throw Wrong(key, $"{key}: '{Text(key)}' is not allowed; allowed: true, false"),
+    };
 
     /// <summary>Returns the choice as this call spells it.</summary>
     public string? Choice(string key, params string[] choices) => Text(key) is { } text ? OneOf(key, text, choices) : null;

@@ -16,11 +16,15 @@ internal sealed class YamlShape
     private readonly HashSet<AnchorName> _collections = [];
     private readonly HashSet<AnchorName> _values = [];
 
+    /// <summary>How many keys, values, lists and maps were checked.</summary>
+    public int Nodes { get; private set; }
+
     /// <exception cref="YamlException">The document is too deep, or has a list or map as a key.</exception>
     public void Check(ParsingEvent next)
     {
         if (next is MappingEnd or SequenceEnd) _open.Pop();
         if (next is not (NodeEvent or AnchorAlias)) return;
+        Nodes++;
         var isCollection = next is MappingStart or SequenceStart;
         if (isCollection && next is NodeEvent { Anchor: { IsEmpty: false } anchor }) _collections.Add(anchor);
         if (_open.TryPeek(out var isKey) && isKey is not null)

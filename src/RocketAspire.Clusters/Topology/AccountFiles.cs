@@ -1,20 +1,17 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Topology;
 
-/// <summary>The files of ACL 1.0, for releases before 5.3.</summary>
 internal static class AccountFiles
 {
     public const string RulesName = "plain_acl.yml";
 
     /// <summary>Writes the files of each broker that has its own home, readable only by this user.</summary>
-    /// <exception cref="IOException">A file can't be written.</exception>
     public static void Write(ClusterTopology topology)
     {
         if (topology.Access is not { } access) return;

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -60,11 +59,9 @@ internal sealed record BrokerAbilities(string Name, ApacheRelease Release)
     public static bool NeedLiteSettings(Placement placement, IReadOnlyList<BrokerNode> brokers) =>
         !IsPlainEngine(placement, brokers) && Of(placement, brokers).Release.HasLiteTopics;
 
-    /// <summary>One line for each declaration that can't work, with the reason and the alternative.</summary>
     public IEnumerable<string> Problems(IEnumerable<DeclaredTopic> topics, IEnumerable<DeclaredGroup> groups) =>
         topics.Select(WhyNot).Concat(groups.Select(WhyNot)).OfType<string>();
 
-    /// <returns>Null when the topic works.</returns>
     public string? WhyNot(DeclaredTopic topic)
     {
         var type = topic.Type ?? topic.Attributes.GetValueOrDefault(TopicAttributes.MessageType);
@@ -89,7 +86,6 @@ internal sealed record BrokerAbilities(string Name, ApacheRelease Release)
         return why is null ? null : $"topic {topic.Name}: {why}";
     }
 
-    /// <returns>Null when the group works.</returns>
     public string? WhyNot(DeclaredGroup group)
     {
         var why = group.Pops == true ? Lacks("pop", ApacheRelease.FirstWithPop, "let the group consume by queues") : null;

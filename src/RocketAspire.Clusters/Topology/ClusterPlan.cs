@@ -1,36 +1,28 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using RocketAspire.Clusters.Access;
-using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>Brokers that hold copies of the same log.</summary>
 /// <param name="Name">The <c>brokerName</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record BrokerGroup(string Name)
+internal abstract record BrokerGroup(string Name)
 {
-    /// <summary>How many nodes it has.</summary>
     internal virtual int Size => 1;
 }
 
-/// <summary>A master with slaves that copy it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MasterSlaveGroup(string Name, int Slaves, Replication Replication) : BrokerGroup(Name)
+internal sealed record MasterSlaveGroup(string Name, int Slaves, Replication Replication) : BrokerGroup(Name)
 {
     internal override int Size => 1 + Slaves;
 }
 
-/// <summary>Nodes that elect their leader.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DLedgerGroup(string Name, int Nodes) : BrokerGroup(Name)
+internal sealed record DLedgerGroup(string Name, int Nodes) : BrokerGroup(Name)
 {
     internal override int Size => Nodes;
 }
 
 /// <summary>Nodes of which the controllers inside the name servers appoint one as the master.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
+internal sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
 {
     internal override int Size => Nodes;
 
@@ -38,21 +30,15 @@ public sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
     internal bool FitsOwnEngine => Nodes is 3 or 5 or 7;
 }
 
-/// <summary>A setting of <c>broker.conf</c> that the AppHost asks for.</summary>
 /// <param name="Broker">A node's name (<c>broker-a-s</c>), a group's name (<c>broker-a</c> means all of it when it has no node of that
 /// name), or null for each broker.</param>
-/// <param name="Key">As in <c>broker.conf</c>.</param>
-/// <param name="Value">As in <c>broker.conf</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BrokerSetting(string? Broker, string Key, string Value)
+internal sealed record BrokerSetting(string? Broker, string Key, string Value)
 {
-    /// <summary>Whether the value comes from a secret parameter.</summary>
     internal bool IsSecret { get; init; }
 }
 
 /// <summary>What a cluster consists of, before it has addresses and folders.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterPlan
+internal sealed record ClusterPlan
 {
     public const string DefaultTopology = "2m-2s-sync";
 
@@ -61,7 +47,6 @@ public sealed record ClusterPlan
 
     public required string ClusterName { get; init; }
 
-    /// <summary>How many name servers, from 1 on.</summary>
     public required int NameServers { get; init; }
 
     public required ImmutableArray<BrokerGroup> Groups { get; init; }
@@ -69,7 +54,6 @@ public sealed record ClusterPlan
     /// <summary>In the order in which they were given; a later one wins.</summary>
     public ImmutableArray<BrokerSetting> Settings { get; init; } = [];
 
-    /// <summary>The keys whose values come from secret parameters.</summary>
     internal IEnumerable<string> SecretSettings => Settings.Where(static setting => setting.IsSecret).Select(static setting => setting.Key);
 
     internal ImmutableArray<DeclaredTopic> Topics { get; init; } = [];
@@ -97,7 +81,6 @@ public sealed record ClusterPlan
         _ => null,
     };
 
-    /// <summary>Groups <c>broker-a</c>, <c>broker-b</c> and so on.</summary>
     public static ImmutableArray<BrokerGroup> MasterSlave(int groups, int slavesPerMaster, Replication replication) =>
         [
             .. Enumerable
@@ -106,9 +89,6 @@ public sealed record ClusterPlan
         ];
 
     /// <summary>Sets every group apart that could not work, each in one line that names the setting.</summary>
-    public IEnumerable<string> Problems() => Problems(runsApache: false);
-
-    /// <param name="runsApache">Whether the nodes are Apache's.</param>
     internal IEnumerable<string> Problems(bool runsApache)
     {
         if (NameServers is < 1 or > 9) yield return $"name servers: {NameServers} asked for; allowed are 1 to 9";

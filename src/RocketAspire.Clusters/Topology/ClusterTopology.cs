@@ -1,20 +1,15 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using RocketAspire.Clusters.Access;
-using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
-/// <summary>One name server with its address and its file.</summary>
 /// <param name="Name">The node's name: <c>namesrv-1</c>.</param>
-/// <param name="Host">The advertised address.</param>
-/// <param name="Conf">What its <c>namesrv.conf</c> holds.</param>
-public sealed record NameServerNode(string Name, string Host, PropertiesFile Conf)
+internal sealed record NameServerNode(string Name, string Host, PropertiesFile Conf)
 {
     public int Port { get; } = NameServerConf.ListenPort.Parse(Conf.Get(NameServerConf.ListenPort.Name));
 
-    /// <summary><c>ip:port</c>.</summary>
     public string Address => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 }
 
@@ -22,9 +17,7 @@ public sealed record NameServerNode(string Name, string Host, PropertiesFile Con
 /// One broker with its address and its file; everything it says about itself is read from the file that the broker reads.
 /// </summary>
 /// <param name="Name">The node's name: <c>broker-a</c>, <c>broker-a-s</c>, <c>broker-a-n0</c>.</param>
-/// <param name="Host">The advertised address.</param>
-/// <param name="Conf">What its <c>broker.conf</c> holds.</param>
-public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
+internal sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
 {
     public BrokerSettings Settings { get; } = BrokerSettings.Read(Conf, out _);
 
@@ -53,7 +46,6 @@ public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
 
     internal bool IsSynchronousMaster => IsMaster && Settings.Get(BrokerConf.BrokerRole) == BrokerRole.SyncMaster;
 
-    /// <summary>Whether it keeps users and policies (ACL 2.0).</summary>
     internal bool HasUsers => Settings.Get(AuthConf.AuthenticationEnabled) || Settings.Get(AuthConf.AuthorizationEnabled);
 
     public int ListenPort => Settings.Get(BrokerConf.ListenPort);
@@ -73,25 +65,20 @@ public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
         init;
     }
 
-    /// <summary><c>ip:port</c> of that address.</summary>
     public string? LeaderAddress => LeaderPort is { } port ? string.Create(CultureInfo.InvariantCulture, $"{Host}:{port}") : null;
 
-    /// <inheritdoc cref="NodePlace.Disk"/>
     public string? Disk { get; init; }
 
     public string StoreDirectory => Settings.Get(BrokerConf.StorePathRootDir);
 
-    /// <summary><c>ip:port</c>.</summary>
     public string Address => string.Create(CultureInfo.InvariantCulture, $"{Host}:{ListenPort}");
 }
 
-/// <summary>A cluster whose every node has its address, its folder and its file.</summary>
-public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServerNode> NameServers, ImmutableArray<BrokerNode> Brokers)
+internal sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServerNode> NameServers, ImmutableArray<BrokerNode> Brokers)
 {
     /// <summary>The proxy for clients of RocketMQ 5; null when none comes with the cluster.</summary>
     public ProxyPlace? Proxy { get; init; }
 
-    /// <inheritdoc cref="ClusterPlan.Access"/>
     internal ClusterAccess? Access { get; init; }
 
     /// <summary>The keys whose planned values are only defaults, so that an administrator's change wins over them.</summary>
@@ -103,7 +90,6 @@ public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServ
     /// <summary>The list that clients take: <c>ip:port;ip:port</c>.</summary>
     public string NameServerList => string.Join(';', NameServers.Select(n => n.Address));
 
-    /// <summary>Whether controllers inside its name servers appoint masters.</summary>
     internal bool HasControllers => Brokers.Any(static broker => broker.IsControlled);
 
     /// <summary>Each port that a node opens, with the setting that it comes from.</summary>
@@ -115,8 +101,6 @@ public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServ
         Views().SelectMany(static v => v.Ports.Select(p => (v.Label, v.Address, p.Key, p.Port)));
 
     /// <summary>Everything that keeps this cluster from working, each in one line that names the setting and both parties.</summary>
-    public IEnumerable<string> Problems() => Problems(runsApache: false);
-
     /// <param name="runsApache">Whether the nodes are Apache's, which may read keys that are newer than this catalogue.</param>
     internal IEnumerable<string> Problems(bool runsApache)
     {

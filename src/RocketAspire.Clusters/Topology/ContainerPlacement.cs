@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>
 /// Nodes in containers of one machine: ports as without containers, each with its own disk, where folders are as in Apache's image.
@@ -8,10 +6,8 @@ namespace RocketAspire.Hosting.Topology;
 /// <param name="host">The one address of all nodes; null when each has its own.</param>
 /// <param name="bindAddress">What nodes listen on in their containers.</param>
 /// <param name="ownAddress">Gives the address with that number, from 0 on, when each node has its own.</param>
-/// <param name="portOffset">Added to each port.</param>
 /// <param name="hasLeaderAddress">Whether nodes share addresses and know how to hand on one that only a group's leader has.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ContainerPlacement(
+internal sealed class ContainerPlacement(
     string? host,
     string bindAddress,
     Func<int, string> ownAddress,
@@ -24,15 +20,11 @@ public sealed class ContainerPlacement(
     /// <summary>What is a name server's own.</summary>
     public const string NameServerFolder = Home + "/namesrv";
 
-    /// <summary>A path for a mounted settings file. The AppHost mounts its own files at <c>/etc/rocketmq</c>.</summary>
-    public const string ConfigFile = Home + "/conf/node.conf";
-
     /// <summary>Name servers have the numbers below it.</summary>
     private const int FirstBrokerNumber = 10;
 
     private readonly LocalPlacement _ports = new(host ?? "", portOffset, Home);
 
-    /// <summary>Whether the image is one of our own engine.</summary>
     public bool IsOwnImage { get; init; }
 
     internal override bool HasOwnEngine => IsOwnImage;

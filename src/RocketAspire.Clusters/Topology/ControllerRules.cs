@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Topology;

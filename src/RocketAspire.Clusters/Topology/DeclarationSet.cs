@@ -1,8 +1,7 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Clusters.Topology;
 
-/// <summary>The content of a topics file. A null list means that the file says nothing about that subject.</summary>
 internal sealed record DeclarationSet(
     IReadOnlyList<DeclaredTopic>? Topics, IReadOnlyList<DeclaredGroup>? Groups, IReadOnlyList<ListedAccount>? Accounts);
 

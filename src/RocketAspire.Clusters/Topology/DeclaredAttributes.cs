@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 
 namespace RocketAspire.Clusters.Topology;
 
-/// <summary>The attributes of a declared topic or group.</summary>
 internal static class DeclaredAttributes
 {
     /// <summary>Returns the existing attributes with the declared ones, which win.</summary>

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Clusters.Topology;

@@ -1,5 +1,3 @@
-using RocketAspire.Hosting.Topology;
-
 namespace RocketAspire.Clusters.Topology;
 
 /// <summary>

@@ -2,12 +2,10 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Topology;
 
-/// <summary>How a broker's group gets its master, as the broker's own settings say.</summary>
 internal static class GroupKinds
 {
     extension(BrokerSettings settings)
     {
-        /// <summary>Whether controllers appoint its master.</summary>
         public bool IsControlled => settings.Get(BrokerConf.EnableControllerMode);
 
         /// <summary>Whether any node of its group can become the master, so that no file says which one is.</summary>

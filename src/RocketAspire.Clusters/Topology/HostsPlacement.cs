@@ -1,19 +1,12 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Topology;
-
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>
 /// Nodes spread over hosts so that no host holds two copies of one group's log while there are hosts enough: a group's slaves are
 /// on the hosts after its master's; each DLedger node is on its own host.
 /// </summary>
 /// <param name="hosts">The hosts' addresses, one at least.</param>
-/// <param name="groups">The groups that will be placed.</param>
-/// <param name="portOffset">Added to each port.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<BrokerGroup> groups, int portOffset = 0) : Placement
+internal sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<BrokerGroup> groups, int portOffset = 0) : Placement
 {
-    /// <summary>The folder of a host that holds its nodes' folders.</summary>
     public const string DataRoot = "/data/rocketmq";
 
     private const int PeerPort = 40911;
@@ -54,8 +47,6 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
     }
 
     /// <summary>Why these hosts don't fit these nodes, in one line; null when they do.</summary>
-    /// <param name="hosts">The hosts' addresses.</param>
-    /// <param name="plan">What is to be placed on them.</param>
     public static string? Problem(IReadOnlyList<string> hosts, ClusterPlan plan)
     {
         var brokers = plan.Groups.Sum(static g => g.Size);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Clusters.Topology;
 

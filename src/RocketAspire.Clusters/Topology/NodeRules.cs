@@ -1,20 +1,14 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
-/// <summary>What is wrong between nodes.</summary>
 /// <param name="Node">The node whose setting should change.</param>
-/// <param name="Key">That setting.</param>
 /// <param name="Severity">Whether the node can't start with it.</param>
 /// <param name="Message">In one line, with the other party's name.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeFinding(NodeView Node, string Key, ConfSeverity Severity, string Message);
+internal sealed record NodeFinding(NodeView Node, string Key, ConfSeverity Severity, string Message);
 
 /// <summary>The rules that hold between the nodes of a cluster, for generated files and for those written by hand.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeRules
+internal static class NodeRules
 {
     public static IEnumerable<NodeFinding> Check(IReadOnlyList<NodeView> nodes) =>
         [.. Roles(nodes), .. Identities(nodes), .. Ports(nodes), .. Stores(nodes), .. Peers(nodes), .. ControllerRules.Check(nodes)];

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>A node as the rules between nodes see it: made from a topology's node or from a file written by hand.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeView
+internal sealed class NodeView
 {
     /// <summary>What <see cref="Ports"/> names as the setting of the port that a group's leader opens.</summary>
     internal const string LeaderAddress = "leader address";
@@ -43,7 +40,6 @@ public sealed class NodeView
 
     public PropertiesFile File { get; }
 
-    /// <summary>Null for a name server.</summary>
     public BrokerSettings? Broker { get; }
 
     public int ListenPort { get; }

@@ -1,18 +1,12 @@
-using System.ComponentModel;
 using System.Globalization;
-using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
-/// <summary>Where one node goes.</summary>
-/// <param name="Host">The advertised address.</param>
-/// <param name="Port">The port that it listens on.</param>
 /// <param name="Folder">The node's own folder; its store and state lie in it.</param>
 /// <param name="PeerPort">For a DLedger node: the port for its peers. For a name server: the port of its controller.</param>
 /// <param name="Disk">Nodes with the same one would share a folder of the same path; null means that of their host.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodePlace(string Host, int Port, string Folder, int PeerPort, string? Disk = null)
+internal sealed record NodePlace(string Host, int Port, string Folder, int PeerPort, string? Disk = null)
 {
     /// <summary>Up to nine name servers of one machine have the ports before the first controller's.</summary>
     private const int ControllerPortDistance = 10;
@@ -20,16 +14,12 @@ public sealed record NodePlace(string Host, int Port, string Folder, int PeerPor
     internal static NodePlace OfNameServer(string host, int port, string folder) => new(host, port, folder, port + ControllerPortDistance);
 }
 
-/// <summary>Where a cluster's proxy listens.</summary>
-public sealed record ProxyPlace(string Host, int Port)
+internal sealed record ProxyPlace(string Host, int Port)
 {
-    /// <summary><c>ip:port</c>.</summary>
     public string Address => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 }
 
-/// <summary>Gives nodes their places.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class Placement
+internal abstract class Placement
 {
     /// <summary>The address to listen on, or null for all.</summary>
     public virtual string? BindAddress => null;
@@ -60,7 +50,6 @@ public abstract class Placement
     /// <summary>The release that the tag of the nodes' image names.</summary>
     internal ApacheRelease? ImageRelease { get; init; }
 
-    /// <summary>Whether the nodes have ACL 2.0. An image of an unknown release is taken for a recent one.</summary>
     internal bool HasUsers => (BehaveLike?.Release ?? Release)?.HasUsers != false;
 
     /// <summary>Whether Apache's nodes run here, whose newer releases read keys that this catalogue lacks.</summary>
@@ -74,7 +63,6 @@ public abstract class Placement
     /// <summary>The folder whose <c>conf</c> has a broker's files of ACL 1.0; null where the broker's start script names it.</summary>
     internal virtual string? AccessHomeOf(NodePlace place) => null;
 
-    /// <summary>The folder of a broker's store.</summary>
     internal virtual string StoreOf(NodePlace place) => place.Folder + "/store";
 
     /// <summary>
@@ -90,11 +78,7 @@ public abstract class Placement
 }
 
 /// <summary>All nodes on one machine, each with its own ports and its own folder under one data path.</summary>
-/// <param name="host">The advertised address.</param>
-/// <param name="portOffset">Added to each port.</param>
-/// <param name="dataPath">The folder in which each node has a subfolder.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public class LocalPlacement(string host, int portOffset, string dataPath) : Placement
+internal class LocalPlacement(string host, int portOffset, string dataPath) : Placement
 {
     public const int FirstNameServerPort = 9876;
     public const int FirstBrokerPort = 10911;

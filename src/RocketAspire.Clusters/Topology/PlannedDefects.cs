@@ -1,10 +1,8 @@
 using System.Runtime.InteropServices;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Topology;
 
-/// <summary>Finds the rows of <see cref="ReleaseDefects"/> that apply to a planned cluster.</summary>
 internal static class PlannedDefects
 {
     /// <summary>What the brokers and the declarations show. The caller adds what only it knows, such as a proxy.</summary>

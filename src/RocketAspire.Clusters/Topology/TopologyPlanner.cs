@@ -1,15 +1,13 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
-using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>Turns what a cluster consists of into nodes, each with the file that it will read. Pure: it writes nothing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TopologyPlanner
+internal sealed class TopologyPlanner
 {
     // The leader of a group of three is found at 14911.
     private const int FirstLeaderOrdinal = 4;
@@ -46,11 +44,7 @@ public sealed class TopologyPlanner
         ];
     }
 
-    /// <summary>Places the plan's nodes.</summary>
-    /// <param name="plan">What the cluster consists of.</param>
-    /// <param name="placement">Where its nodes go.</param>
     /// <param name="problems">Why it could not work, each in one line that names the setting and both parties; empty when it can.</param>
-    /// <returns>The cluster, or null when there are problems.</returns>
     public static ClusterTopology? Place(ClusterPlan plan, Placement placement, out IReadOnlyList<string> problems)
     {
         problems = [.. plan.Problems(placement.RunsApache), .. WithoutControllers(plan, placement)];
@@ -158,7 +152,6 @@ public sealed class TopologyPlanner
     }
 
     /// <param name="group">Nodes that are alike.</param>
-    /// <param name="index">The group's number.</param>
     /// <param name="leaderOrdinal">Of the address that its leader has.</param>
     /// <param name="ordinal">Of its first node.</param>
     /// <param name="settings">What a node of such a group needs beside what all brokers have, by its number and all nodes' peers.</param>

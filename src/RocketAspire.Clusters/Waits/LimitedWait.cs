@@ -1,7 +1,6 @@
 namespace RocketAspire.Clusters.Waits;
 
 /// <summary>Repeats a look at the cluster up to a time limit, and reports what it waits for.</summary>
-/// <param name="Say">Receives the progress.</param>
 internal sealed record LimitedWait(TimeSpan Limit, TimeProvider Time, Action<string>? Say = null)
 {
     private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(10);
@@ -25,10 +24,8 @@ internal sealed record LimitedWait(TimeSpan Limit, TimeProvider Time, Action<str
         }
     }
 
-    /// <summary>Starts the clock for a caller with a loop of its own.</summary>
     public Rounds Begin(string subject) => new(subject, this);
 
-    /// <summary>The clock of one wait.</summary>
     public sealed class Rounds(string subject, LimitedWait wait)
     {
         private readonly long _start = wait.Time.GetTimestamp();

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Unicode;
 using RocketAspire.Client;
 using RocketAspire.Operations;
 
@@ -14,7 +13,7 @@ internal static class MessageLine
 
     public static string Of(ReadOnlySpan<byte> body, string? tag, IReadOnlyList<string> keys)
     {
-        var text = Utf8.IsValid(body) ? JsonEscapes.Resolve(Encoding.UTF8.GetString(body)).ReplaceLineEndings(" ") : "";
+        var text = BodyText.IsText(body) ? JsonEscapes.Resolve(Encoding.UTF8.GetString(body)).ReplaceLineEndings(" ") : "";
         if (text.Length == 0 || text.Any(char.IsControl)) text = $"{body.Length} bytes";
         return Shorten(text, MaxLength) + (tag is null ? "" : $", tag {tag}") + (keys.Count == 0 ? "" : $", keys {string.Join(' ', keys)}");
     }

@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Clusters.Waits;
 
-/// <summary>Names topics, groups and ids in the report of a failed wait.</summary>
 internal static class Names
 {
     /// <summary>The group whose retries or dead letters a topic holds; null for other topics.</summary>

@@ -12,7 +12,6 @@ internal sealed class Waiter(TimeSpan usual, Func<Task<string>> logs, Func<Excep
 
     public TimeSpan LongestPause { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <inheritdoc cref="WaitLimit"/>
     public Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
     /// <summary>For an explanation that needs no request.</summary>
@@ -21,9 +20,7 @@ internal sealed class Waiter(TimeSpan usual, Func<Task<string>> logs, Func<Excep
         CancellationToken cancellationToken) =>
         UntilAsync(what, look, () => Task.FromResult(explain()), timeout, cancellationToken);
 
-    /// <param name="what">What is waited for, for the exception.</param>
     /// <param name="look">Null when it is there, else what there is instead.</param>
-    /// <param name="explain">Sentences about the cause, for the exception.</param>
     /// <param name="timeout">Null takes the usual one.</param>
     /// <exception cref="TimeoutException">It did not come in time.</exception>
     /// <exception cref="TaskCanceledException">The test cancelled the wait. The message is as detailed as a timeout's.</exception>
@@ -93,7 +90,6 @@ internal sealed class Waiter(TimeSpan usual, Func<Task<string>> logs, Func<Excep
         }
     }
 
-    /// <inheritdoc cref="CallTest"/>
     public static async Task<T> CallTestAsync<T>(Func<Task<T>> code)
     {
         try

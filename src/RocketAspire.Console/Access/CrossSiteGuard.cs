@@ -5,7 +5,6 @@ namespace RocketAspire.Console.Access;
 /// <summary>Refuses requests that pages of other sites send to the console through the user's browser.</summary>
 internal static class CrossSiteGuard
 {
-    /// <param name="url">The address at which the console listens.</param>
     /// <param name="behind">The address of the reverse proxy in front of the console; null: there is none.</param>
     public static Func<HttpContext, RequestDelegate, Task> Create(string url, PublicAddress? behind = null)
     {

@@ -16,13 +16,10 @@ public sealed class CurrentUser(UserStore users, EndedSessions ended)
     /// <summary>Null when there is no login, or the user has not signed in.</summary>
     public string? Name { get; private set; }
 
-    /// <summary>Whether the console requires a login.</summary>
     public bool RequiresLogin => users.RequiresLogin;
 
-    /// <summary>Whether the user may see the pages.</summary>
     public bool MayRead => !users.RequiresLogin || User is not null;
 
-    /// <summary>Whether the user's role allows changes.</summary>
     public bool MayChange => !users.RequiresLogin || User?.Role == UserRole.Admin;
 
     private User? User => Of(users, ended, Name, _stamp, _session);

@@ -37,7 +37,6 @@ public sealed class EndedSessions
         }
     }
 
-    /// <summary>Raised when a session has ended.</summary>
     public event Action? Changed;
 
     public bool Contains(string session)

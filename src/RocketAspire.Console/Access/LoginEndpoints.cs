@@ -22,7 +22,6 @@ internal static class LoginEndpoints
     // One hash occupies a processor for about 0.1 s. The limit leaves processors free while an attacker guesses passwords.
     private static readonly SemaphoreSlim Hashing = new(2);
 
-    /// <param name="services">The services of the application.</param>
     /// <param name="folder">Where sessions survive a restart; null: they don't.</param>
     public static void AddServices(IServiceCollection services, UserStore users, string? folder)
     {

@@ -9,7 +9,6 @@ namespace RocketAspire.Console.Access;
 /// <param name="Proxies">The networks whose proxies may tell the address of the browser; this machine always may.</param>
 public sealed record PublicAddress(Uri Url, IReadOnlyList<IPNetwork> Proxies)
 {
-    /// <summary>Reads the switches <c>--public-url</c> and <c>--proxies</c>.</summary>
     /// <param name="url">The first switch; null or empty: there is no proxy.</param>
     /// <param name="proxies">The second switch: addresses and networks, separated by commas.</param>
     /// <param name="problem">One line with the wrong setting; null when both are valid.</param>

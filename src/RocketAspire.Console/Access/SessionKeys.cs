@@ -7,7 +7,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Console.Access;
 
-/// <summary>Provides the keys that encrypt the cookies of sessions and forms.</summary>
 internal static class SessionKeys
 {
     private const string FolderName = "keys";

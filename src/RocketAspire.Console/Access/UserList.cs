@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Access;
 
-/// <summary>The rights of a user.</summary>
 public enum UserRole
 {
     /// <summary>May see everything and change nothing.</summary>
@@ -14,9 +13,7 @@ public enum UserRole
     Admin,
 }
 
-/// <summary>A line of the file of users.</summary>
 /// <param name="Name">1 to 64 letters, digits and <c>. _ - @</c>.</param>
-/// <param name="Role">The rights of the user.</param>
 /// <param name="Hash">The password's hash in the format of ASP.NET Core Identity (PBKDF2 with HMAC-SHA512, salted).</param>
 public sealed record User(string Name, UserRole Role, string Hash)
 {
@@ -64,7 +61,6 @@ public sealed class UserList
 
     public static string Line(User user) => $"{user.Name}:{(user.Role == UserRole.Admin ? "admin" : "reader")}:{user.Hash}";
 
-    /// <summary>Why a name is invalid; null when it is valid.</summary>
     public static string? WhyInvalid(string name) =>
         name.Length is > 0 and <= 64 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@')
             ? null

@@ -32,10 +32,8 @@ public sealed class UserStore : IAsyncDisposable
         _watch = time.CreateTimer(static self => ((UserStore)self!).ReadIfChanged(), this, CheckInterval, CheckInterval);
     }
 
-    /// <summary>Raised after the store has read a changed file.</summary>
     public event Action? Changed;
 
-    /// <summary>Whether the console requires a login.</summary>
     public bool RequiresLogin => _path is not null;
 
     /// <summary>Why the store keeps the previous users instead of those of the file, in one line; else null.</summary>
@@ -94,8 +92,8 @@ public sealed class UserStore : IAsyncDisposable
 
     private static string ReadText(string path)
     {
-        if (new FileInfo(path).Length > MaxBytes) throw new InvalidDataException($"it is larger than {MaxBytes} bytes");
-        return WrittenText.Decode(EditedFile.ReadBytes(path)).Text;
+        var written = WrittenText.Decode(EditedFile.ReadBytes(path, MaxBytes));
+        return written.DoubtfulLine() is { } line ? throw new InvalidDataException($"line {line}: {WrittenText.NotUtf8}") : written.Text;
     }
 
     private static (DateTime At, long Length) Stamp(string path)

@@ -7,7 +7,6 @@ using RocketAspire.Console.Settings;
 
 namespace RocketAspire.Console.Alerts;
 
-/// <summary>The requests that webhooks and chat robots expect.</summary>
 internal static class AlertBodies
 {
     /// <summary>Signs the body of a webhook's request: <c>sha256=</c> and the hexadecimal HMAC with the target's secret.</summary>
@@ -162,7 +161,6 @@ internal sealed record ChatAnswer
     public string? StatusMessage { get; set; }
 }
 
-/// <summary>What a webhook receives.</summary>
 internal sealed record WebhookBody
 {
     public string Title { get; set; } = "";

@@ -3,14 +3,12 @@ using RocketAspire.Console.Cluster;
 
 namespace RocketAspire.Console.Alerts;
 
-/// <summary>The addresses of the pages that notifications link to.</summary>
 /// <param name="Root">Scheme, host and port of the console, without a slash.</param>
 public sealed record AlertLinks(string Root)
 {
     public string AlertsPage => $"{Root}/alerts";
 
     /// <param name="publicUrl">The address of the reverse proxy; null without one.</param>
-    /// <param name="listening">The address at which the console listens.</param>
     public static AlertLinks Of(Uri? publicUrl, string listening)
     {
         if (publicUrl is not null) return new(publicUrl.GetLeftPart(UriPartial.Authority));
@@ -19,7 +17,6 @@ public sealed record AlertLinks(string Root)
         return new($"{address.Scheme}://{host}:{address.Port}");
     }
 
-    /// <summary>The page that shows the subject of a problem.</summary>
     public string PageOf(ProblemReport report) => Root + ClusterAddress.Of(report.Cluster) + report.Problem.Kind switch
     {
         ProblemKind.Backlog => $"consumers/{Uri.EscapeDataString(report.Problem.Subject)}",

@@ -5,10 +5,8 @@ using RocketAspire.Console.Text;
 namespace RocketAspire.Console.Alerts;
 
 /// <summary>A notification for people, in the language and time zone of the rules.</summary>
-/// <param name="Title">One line.</param>
 /// <param name="Text">All lines, the title included. It contains the word RocketMQ, which chat robots may demand as a keyword.</param>
 /// <param name="Reports">What the text tells; empty for a test message.</param>
-/// <param name="Links">Where readers find more.</param>
 public sealed record AlertMessage(string Title, string Text, IReadOnlyList<ProblemReport> Reports, AlertLinks Links)
 {
     /// <summary>WeCom accepts 2,048 bytes of text, less than the other receivers.</summary>
@@ -44,7 +42,6 @@ public sealed record AlertMessage(string Title, string Text, IReadOnlyList<Probl
         return new AlertMessage(title, $"{title}\n\n{time}\n{links.AlertsPage}", [], links);
     }
 
-    /// <summary>The values of a problem in one line.</summary>
     public static string Values(Problem problem, Func<string, string> translate) =>
         string.Join(", ", problem.Values.Select(value => value.Name.Length == 0 ? value.Value : $"{translate(value.Name)} {value.Value}"));
 

@@ -7,7 +7,6 @@ namespace RocketAspire.Console.Alerts;
 /// A muted problem stays unreported instead of losing its notification. So one that outlasts the mute is still reported, and each reported
 /// problem is followed by its end. The audit log records each mute.
 /// </remarks>
-/// <param name="Cluster">The name of the cluster in this console.</param>
 /// <param name="Subjects">Consumer groups, broker groups and nodes, separated by commas; a * at the end stands for any rest.</param>
 /// <param name="Until">When it ends. The console then reports the problems that are still open.</param>
 public sealed record AlertMute(string Cluster, string Subjects, DateTimeOffset Until)

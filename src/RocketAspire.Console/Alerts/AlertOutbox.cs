@@ -23,7 +23,6 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
     /// <summary>The settings that each delivery is about, by name of the target.</summary>
     private readonly Dictionary<string, AlertTarget> _targets = new(StringComparer.Ordinal);
 
-    /// <summary>The deliveries by name of the target, for pages and the state file.</summary>
     public Dictionary<string, Delivery> Deliveries
     {
         get
@@ -66,8 +65,6 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
         }
     }
 
-    /// <summary>Sends what is due.</summary>
-    /// <returns>Whether anything was tried.</returns>
     public async Task<bool> SendDueAsync(AlertSettings settings, AlertLinks links, CancellationToken cancellationToken)
     {
         List<AlertTarget> due;
@@ -89,7 +86,6 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
     }
 
     /// <summary>Sends a test message, whose result becomes the target's state. After a success, what waits is due at once.</summary>
-    /// <inheritdoc cref="AlertSender.SendAsync"/>
     public async Task<string?> TestAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
     {
         try

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Alerts;
 
-/// <summary>A target didn't take a notification.</summary>
 public sealed class AlertNotSentException(string reason, Exception? inner = null) : RocketMQException(reason, inner)
 {
     public override bool IsTransient => true;
@@ -86,7 +85,7 @@ public sealed class AlertSender(TimeProvider time, ILogger<AlertSender> logger)
         if (refusal is not null) throw new AlertNotSentException(refusal);
     }
 
-    /// <summary>The bytes tell the encoding, because servers name charsets that are wrong or that .NET doesn't know.</summary>
+    /// <summary>JSON is UTF-8. Servers name charsets that are wrong or that .NET doesn't know.</summary>
     private static async Task<string> ReadAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Alerts;
 
-/// <summary>The notifications of one target.</summary>
 public sealed record Delivery
 {
     /// <summary>What the target has not received yet, oldest first.</summary>

@@ -56,7 +56,6 @@ public sealed class AlertWatch : BackgroundService
         }
     }
 
-    /// <summary>The deliveries by name of the target.</summary>
     public IReadOnlyDictionary<string, Delivery> Deliveries => _outbox.Deliveries;
 
     public AlertLinks Links => _links();
@@ -89,7 +88,6 @@ public sealed class AlertWatch : BackgroundService
         Save(isUrgent: true);
     }
 
-    /// <inheritdoc cref="AlertOutbox.TestAsync"/>
     public Task<string?> TestAsync(AlertTarget target, CancellationToken cancellationToken)
     {
         var alerts = _settings.Current.Alerts;
@@ -107,7 +105,6 @@ public sealed class AlertWatch : BackgroundService
         Save(isUrgent: true);
     }
 
-    /// <inheritdoc cref="ProblemTracker.ForgetGroup"/>
     public void ForgetGroup(string cluster, string group)
     {
         lock (_lock) _trackers.GetValueOrDefault(cluster)?.ForgetGroup(group);

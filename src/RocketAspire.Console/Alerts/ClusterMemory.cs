@@ -22,7 +22,6 @@ public sealed class ClusterMemory
     /// <summary>The name servers and brokers that were last seen, each with the selected cluster; null when unknown.</summary>
     public List<string>? Origin { get; set; }
 
-    /// <summary>Notes where a snapshot comes from.</summary>
     /// <returns>False when it is of another cluster, because users have given the name other addresses.</returns>
     internal bool Follows(ClusterSnapshot now)
     {

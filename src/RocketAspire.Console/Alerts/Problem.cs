@@ -18,7 +18,6 @@ public enum ProblemKind
     Disk,
 }
 
-/// <summary>A measured value of a problem.</summary>
 /// <param name="Name">The English name, which pages and notifications translate; empty when the value explains itself.</param>
 /// <param name="Value">The value, which is the same in each language.</param>
 public sealed record ProblemValue(string Name, string Value);
@@ -44,12 +43,10 @@ public sealed record Problem(ProblemKind Kind, string Subject, string Text, IRea
     internal IEnumerable<string> Names => [Subject, BrokerGroup, .. Node ?? []];
 }
 
-/// <summary>A problem that has been seen and has not ended. The state file contains it.</summary>
 public sealed class OpenProblem
 {
     public required string Cluster { get; set; }
 
-    /// <summary>The problem as last seen.</summary>
     public required Problem Problem { get; set; }
 
     public required DateTimeOffset Since { get; set; }
@@ -71,8 +68,5 @@ public sealed class OpenProblem
 }
 
 /// <summary>The beginning or the end of a problem, as notifications tell it.</summary>
-/// <param name="Cluster">The name of the cluster in this console.</param>
-/// <param name="Problem">The problem as last seen.</param>
-/// <param name="Since">When it began.</param>
 /// <param name="Until">When it ended; null for a beginning.</param>
 public sealed record ProblemReport(string Cluster, Problem Problem, DateTimeOffset Since, DateTimeOffset? Until);

@@ -2,7 +2,6 @@ using System.Net.Mime;
 
 namespace RocketAspire.Console.Audit;
 
-/// <summary>Serves the audit log as a file.</summary>
 internal static class AuditEndpoints
 {
     public const string FilePath = "/audit/file";

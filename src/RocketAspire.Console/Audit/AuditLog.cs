@@ -30,7 +30,6 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
     private List<AuditEntry>? _entries;
     private bool _isCut;
 
-    /// <summary>Raised after a new entry.</summary>
     public event Action? Changed;
 
     /// <summary>The folder of the files; null: the console remembers the changes until it stops.</summary>

@@ -1,6 +1,5 @@
 namespace RocketAspire.Console.Audit;
 
-/// <summary>A change that a user makes.</summary>
 /// <param name="Action">What is done, in English; the page translates it.</param>
 /// <param name="Subject">The topic, group, broker or account that changes.</param>
 /// <param name="Before">The old value; null when there is none.</param>
@@ -11,14 +10,8 @@ public sealed record Change(string Action, string Subject, string? Before = null
         $"{Action}{(Subject.Length > 0 ? $": {Subject}" : "")}{(After is { Length: > 0 } ? $", {After}" : "")}";
 }
 
-/// <summary>A change as the audit log stores it.</summary>
-/// <param name="At">When the change ended.</param>
 /// <param name="User">Who made it; null in a console without a login.</param>
 /// <param name="Cluster">The name of the changed cluster in this console; of the first one its name servers.</param>
-/// <param name="Action"><see cref="Change.Action"/>.</param>
-/// <param name="Subject"><see cref="Change.Subject"/>.</param>
-/// <param name="Before"><see cref="Change.Before"/>.</param>
-/// <param name="After"><see cref="Change.After"/>.</param>
 /// <param name="Problem">Why the change failed; a part of it may have succeeded. Null after success.</param>
 /// <param name="NameServers">Those of the cluster; null in the entries of 0.5.0.</param>
 public sealed record AuditEntry(

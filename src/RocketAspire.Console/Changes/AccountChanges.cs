@@ -2,12 +2,10 @@ using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Changes the accounts of ACL 1.0, and the addresses that need none.</summary>
 public sealed class AccountChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
     : ChangeSource(actions, gateway, texts)
 {
@@ -34,7 +32,6 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
             };
     });
 
-    /// <param name="opened">The account when the form was opened.</param>
     /// <param name="secret">Brokers need it with each change.</param>
     public PendingChange Update(AclAccountInfo opened, AclAccountInfo wanted, string secret) =>
         BeginAccess(new(Saved, wanted.AccessKey), call => PlanUpdateAsync(call, opened, wanted, secret));
@@ -131,21 +128,12 @@ public sealed class AccountChanges(ClusterActions actions, ClusterGateway gatewa
 
     private static string NameOf(string permission) => permission.Split('=')[0].Trim();
 
-    private CreateAccessConfigRequestHeader RequestOf(AclAccountInfo account, string secret) => new()
-    {
-        AccessKey = account.AccessKey,
-        SecretKey = secret,
-        Admin = account.Admin,
-        WhiteRemoteAddress = account.WhiteRemoteAddress ?? "",
-        DefaultTopicPerm = account.DefaultTopicPerm,
-        DefaultGroupPerm = account.DefaultGroupPerm,
-        TopicPerms = ListOf(account.TopicPerms),
-        GroupPerms = ListOf(account.GroupPerms),
-    };
-
     /// <exception cref="RocketMQException">A name has several lines, of which brokers would keep only the last.</exception>
-    private string ListOf(IReadOnlyList<string> permissions) =>
-        permissions.GroupBy(NameOf).FirstOrDefault(static same => same.Count() > 1) is { Key: var name }
-            ? throw new OperationException(Refusals.WrongValue, name, L["a resource has one line; join its actions, as in Pub|Sub"])
-            : AccountRules.ListOf(permissions);
+    private CreateAccessConfigRequestHeader RequestOf(AclAccountInfo account, string secret)
+    {
+        var linesByName = account.TopicPerms.GroupBy(NameOf).Concat(account.GroupPerms.GroupBy(NameOf));
+        if (linesByName.FirstOrDefault(static lines => lines.Count() > 1) is { Key: var name })
+            throw new OperationException(Refusals.WrongValue, name, L["a resource has one line; join its actions, as in Pub|Sub"]);
+        return CreateAccessConfigRequestHeader.Of(account, secret);
+    }
 }

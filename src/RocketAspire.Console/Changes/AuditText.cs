@@ -1,7 +1,7 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 

@@ -4,7 +4,6 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Changes the settings of a broker, and whether its group accepts messages.</summary>
 public sealed class BrokerChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
 {
     /// <param name="opened">The value that the page showed.</param>

@@ -1,6 +1,5 @@
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Registers the changes that pages offer.</summary>
 internal static class ChangeServices
 {
     public static IServiceCollection AddChanges(this IServiceCollection services) => services

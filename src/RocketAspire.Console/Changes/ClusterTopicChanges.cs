@@ -1,11 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Creates, changes and deletes topics.</summary>
 public sealed class ClusterTopicChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
     : ChangeSource(actions, gateway, texts)
 {
@@ -17,7 +16,6 @@ public sealed class ClusterTopicChanges(ClusterActions actions, ClusterGateway g
     public PendingChange Create(TopicConfig topic, IReadOnlyCollection<string> brokers) => Begin(new(Saved, topic.TopicName), async call =>
         new(await TopicOps.CreateAsync(call, topic, brokers).ConfigureAwait(false)) { After = AuditText.Describe(topic) });
 
-    /// <param name="opened">The settings by broker when the form was opened.</param>
     public PendingChange Update(string name, IReadOnlyDictionary<string, TopicConfig> opened, TopicEdit edit) =>
         Begin(new(Saved, name), async call =>
         {

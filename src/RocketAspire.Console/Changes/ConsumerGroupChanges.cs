@@ -1,11 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Creates, changes and deletes consumer groups.</summary>
 public sealed class ConsumerGroupChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
     : ChangeSource(actions, gateway, texts)
 {
@@ -20,7 +19,6 @@ public sealed class ConsumerGroupChanges(ClusterActions actions, ClusterGateway 
         return new(await GroupOps.CreateAsync(call, group, []).ConfigureAwait(false)) { After = AuditText.Describe(group) };
     });
 
-    /// <param name="opened">The settings by broker when the form was opened.</param>
     public PendingChange Update(string name, IReadOnlyDictionary<string, SubscriptionGroupConfig> opened, GroupEdit edit) =>
         Begin(new(Saved, name), async call =>
         {

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Audit;
 using RocketAspire.Console.Cluster;
@@ -8,12 +9,10 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Resends many dead letters of a group as a job.</summary>
 public sealed class DeadLetterResend(
     ClusterActions actions, ClusterGateway gateway, Preferences texts, CurrentUser user, ResentMessages resent, JobList jobs)
     : ChangeSource(actions, gateway, texts)
 {
-    /// <summary>After this number of consecutive failures the console stops resending.</summary>
     private const int MaxConsecutiveFailures = 3;
 
     /// <summary>The running resends of this cluster, and those that have ended lately. The subject is the topic of the letters.</summary>
@@ -21,7 +20,6 @@ public sealed class DeadLetterResend(
 
     private string IsRunning => L["Another resend of this group is running."];
 
-    /// <summary>Resends all letters that no program has resent, in the same way as the tool.</summary>
     public PendingChange All(string group, ResendTarget target) => BeginJob(
         group, target, again: false, (call, work, countSent) => ResendAllAsync(call, group, target, work, countSent), async call =>
         {
@@ -29,8 +27,6 @@ public sealed class DeadLetterResend(
             return Count(L["All dead letters that are still open are resent as new messages. The dead letters stay. Open:"], new(open));
         });
 
-    /// <summary>Resends the letters that <paramref name="read"/> returns.</summary>
-    /// <param name="effect">Says which letters these are.</param>
     /// <param name="again">Also resends letters that were resent before.</param>
     public PendingChange Some(
         string group, string effect, Func<BackgroundWork, IAsyncEnumerable<MessageRecord>> read, ResendTarget target, bool again) =>

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Console.Changes;
 

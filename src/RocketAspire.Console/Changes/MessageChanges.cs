@@ -5,11 +5,9 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Sends single messages.</summary>
 public sealed class MessageChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
     : ChangeSource(actions, gateway, texts)
 {
-    /// <param name="onSent">Receives the broker's answer.</param>
     public PendingChange Send(RocketMQMessage message, Action<SendResult> onSent) =>
         BeginOnOne(new("Message sent", message.Topic), async call =>
         {

@@ -1,17 +1,16 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Console.Audit;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Moves consumer groups, and records the old offsets in the audit log, from which an undo reads them.</summary>
-/// <remarks>
+/// <summary>
 /// So an undo works after a restart, and for changes of another user. Apache's brokers before 5.2, and the engine when it behaves like 4.9,
 /// can't set the offset of one queue while clients are connected. There an undo is refused instead of moving all queues.
-/// </remarks>
+/// </summary>
 public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts, AuditLog audit)
     : ChangeSource(actions, gateway, texts)
 {

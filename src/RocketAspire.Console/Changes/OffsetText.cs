@@ -1,9 +1,8 @@
 using System.Globalization;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Offsets as the audit log stores them.</summary>
 internal static class OffsetText
 {
     /// <summary>Writes offsets as <c>broker-a:0=15 broker-a:1=20</c>. The audit log stores this text, and an undo reads it.</summary>
@@ -15,7 +14,6 @@ internal static class OffsetText
             )
         );
 
-    /// <summary>Reads the text of <see cref="Write"/>; empty when it is none.</summary>
     public static IReadOnlyDictionary<MessageQueue, long> Read(string topic, string? text)
     {
         var offsets = new Dictionary<MessageQueue, long>();

@@ -29,7 +29,6 @@ public sealed class PendingChange
     /// <summary>Whether <see cref="Preview"/> has replaced one that the user had confirmed.</summary>
     public bool IsRenewed { get; private set; }
 
-    /// <summary>What the operation has noticed while it made the change.</summary>
     public IReadOnlyList<string> Notes => [.. _notes];
 
     internal Func<string, string> Translate { get; init; } = static text => text;

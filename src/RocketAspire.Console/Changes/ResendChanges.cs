@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
 using RocketAspire.Console.Text;
@@ -6,7 +7,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>The receivers of a resent message.</summary>
 public enum ResendTarget
 {
     /// <summary>The original topic: all its groups receive the message.</summary>
@@ -24,7 +24,6 @@ public sealed class ResendChanges(
     private string WasResent =>
         L["This message was already resent, so the console didn't send it again. To send it anyway, tick the box in the dialog."];
 
-    /// <summary>Sends a copy of a message as a new message.</summary>
     /// <param name="again">Also resends a message that was resent before.</param>
     public PendingChange Resend(MessageRecord record, ResendTarget target, bool again)
     {

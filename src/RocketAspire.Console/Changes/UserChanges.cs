@@ -2,11 +2,9 @@ using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>Creates, changes and deletes users of ACL 2.0.</summary>
 public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
 {
     public PendingChange Save(UserEdit edit) => BeginAccess(new("User saved", edit.Wanted.Name), call => PlanAsync(call, edit));

@@ -1,12 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Changes;
 
-/// <summary>The content of the form for a user of ACL 2.0.</summary>
 /// <param name="Opened">The user when the form was opened; null for a new user.</param>
-/// <param name="Wanted">The user as the form shows it.</param>
 /// <param name="Password">Null keeps the previous one.</param>
 public sealed record UserEdit(UserRow? Opened, UserRow Wanted, string? Password = null)
 {
@@ -54,7 +52,6 @@ public sealed record UserEdit(UserRow? Opened, UserRow Wanted, string? Password 
     };
 }
 
-/// <summary>The change of one list of a user's policies.</summary>
 internal sealed record PolicyEdit(string Type, IReadOnlyList<PolicyEntryInfo> Opened, IReadOnlyList<PolicyEntryInfo> Wanted)
 {
     /// <summary>The policies that are new or changed.</summary>

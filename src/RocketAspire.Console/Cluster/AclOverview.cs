@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>The access control of a broker.</summary>
 public enum AclState
 {
     /// <summary>Each client may do everything.</summary>
@@ -23,13 +22,10 @@ public enum AclState
     Unknown,
 }
 
-/// <summary>The accounts of a broker.</summary>
-/// <param name="State">The broker's access control.</param>
 /// <param name="Config">The accounts; null when the broker doesn't list them.</param>
 /// <param name="Problem">Why the state is unknown.</param>
 public sealed record BrokerAcl(BrokerState Node, AclState State, AclConfig? Config = null, Exception? Problem = null);
 
-/// <summary>An account of ACL 1.0, combined from all brokers.</summary>
 /// <param name="Info">The account on the first broker that has it.</param>
 /// <param name="On">The addresses of the brokers that have the account.</param>
 /// <param name="Differs">Whether the account differs between brokers or some lack it.</param>
@@ -68,7 +64,6 @@ public sealed record AclOverview(IReadOnlyList<BrokerAcl> Brokers, IReadOnlyList
     /// <summary>Whether a broker shows neither its accounts nor the addresses that need none.</summary>
     public bool HidesAccounts => Brokers.Any(static broker => broker.State == AclState.AccountsHidden);
 
-    /// <summary>Whether a broker has users of ACL 2.0, which can be changed.</summary>
     public bool HasUsers => Brokers.Any(static broker => broker.State == AclState.UsersAndPolicies);
 
     public static async Task<AclOverview> ReadAsync(ClusterGateway gateway, IEnumerable<BrokerState> nodes)

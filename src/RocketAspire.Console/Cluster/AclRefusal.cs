@@ -1,10 +1,8 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>A broker's refusal by access control, as text for users.</summary>
 /// <param name="Reason">The English reason; pages translate it and append <paramref name="Subject"/>.</param>
 /// <param name="Subject">The account or the resource; may be empty.</param>
 /// <param name="Advice">What the user can do, in English.</param>

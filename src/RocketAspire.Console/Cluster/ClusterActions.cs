@@ -4,7 +4,6 @@ using RocketAspire.Console.Audit;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>The console refuses changes because of --read-only.</summary>
 public sealed class ReadOnlyException() : RocketMQException("this console refuses changes because it was started with --read-only true")
 {
     public override string Advice => "start the console without --read-only to make changes";
@@ -29,7 +28,6 @@ public sealed class ClusterActions(
 {
     public bool MayChange => !options.ReadOnly && user.MayChange;
 
-    /// <summary>How the audit log names the cluster.</summary>
     public string ClusterName => gateway.Cluster ?? string.Join(';', gateway.NameServers);
 
     internal bool MixesClusters => poller.Current.MixesClusters;
@@ -69,8 +67,6 @@ public sealed class ClusterActions(
     public void Record(Change change, string? problem = null) => Add(change, ClusterName, problem);
 
     /// <summary>Makes a change and records it, or throws when changes aren't allowed.</summary>
-    /// <param name="change">What changes.</param>
-    /// <param name="make">Makes the change.</param>
     /// <param name="after">Returns the new value when only the result tells it.</param>
     public async Task<T> ChangeAsync<T>(Change change, Func<Task<T>> make, Func<T, string?>? after = null)
     {

@@ -38,7 +38,6 @@ internal static class ClusterAddress
         });
     }
 
-    /// <summary>Gives each request and page the services of its cluster.</summary>
     public static IServiceCollection AddClusters(this IServiceCollection services) => services
         .AddSingleton<ClusterList>()
         .AddHostedService(static provider => provider.GetRequiredService<ClusterList>())

@@ -1,6 +1,5 @@
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>The state of a cluster in a few words.</summary>
 /// <param name="Text">In English, which pages translate.</param>
 /// <param name="Colour">The class of its badge; empty while the state is unknown.</param>
 public sealed record ClusterCondition(string Text, string Colour)

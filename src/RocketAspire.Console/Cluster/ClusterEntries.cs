@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Console.Settings;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Console.Cluster;
 

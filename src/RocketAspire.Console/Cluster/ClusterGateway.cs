@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -101,7 +100,6 @@ public sealed class ClusterGateway
         }
     }
 
-    /// <summary>Closes the connection. The gateway can't be used afterwards.</summary>
     public Task CloseAsync() => Connection.DisposeAsync().AsTask();
 
     private void Warn(string text) => Log.GroupsNotRemembered(_loggers.CreateLogger<ClusterGateway>(), text);

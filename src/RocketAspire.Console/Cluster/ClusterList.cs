@@ -34,7 +34,6 @@ public sealed class ClusterList : IHostedService
     /// <summary>The cluster of addresses that name none.</summary>
     public ConsoleCluster First => _all[0];
 
-    /// <summary>The name of each cluster, and its state at the last poll.</summary>
     public IReadOnlyList<(string Name, ClusterSnapshot Now)> Snapshots => [.. _all.Select(static one => (one.Name, one.Poller.Current))];
 
     public ConsoleCluster? Find(string? name) => _all.FirstOrDefault(one => one.Name == name);

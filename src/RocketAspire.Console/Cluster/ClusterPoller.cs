@@ -68,7 +68,6 @@ public sealed class ClusterPoller(
         Changed?.Invoke();
     }
 
-    /// <summary>Polls until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stoppingToken)
     {
         // Lets the host start listening before the first poll.

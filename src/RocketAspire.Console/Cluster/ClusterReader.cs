@@ -3,9 +3,6 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -20,7 +17,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     private readonly ReplicaMarks _replicas = new(time);
     private readonly TimelineRecorder _timeline = new();
 
-    /// <inheritdoc cref="ConsoleOptions.Nodes"/>
     public IReadOnlyList<ExpectedNode> Expected { get; init; } = [];
 
     private NodeRoster Roster => field ??= new(gateway.Target.Among(Expected));
@@ -29,7 +25,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
 
     internal TopicRowReader Topics { get; } = new(gateway, time);
 
-    /// <summary>Reads name servers and brokers, which each poll refreshes.</summary>
     public async Task<ClusterSnapshot> ReadNodesAsync(ClusterSnapshot last, CancellationToken cancellationToken)
     {
         var nameServers = await Task.WhenAll(gateway.NameServers.Select(address => ReadNameServerAsync(address, cancellationToken)))
@@ -87,7 +82,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     }
 
     /// <summary>Reads topics, groups, backlog and producers. Parts that fail appear in the gaps; lists keep their last value.</summary>
-    /// <param name="last">The snapshot to update.</param>
     /// <param name="lists">Includes the lists of topics and groups, which are long and rarely change.</param>
     public async Task<ClusterSnapshot> ReadTablesAsync(ClusterSnapshot last, bool lists, CancellationToken cancellationToken)
     {

@@ -9,11 +9,7 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>A name server as it was at the last poll.</summary>
-/// <param name="Address"><c>ip:port</c>.</param>
 /// <param name="Problem">Why the name server didn't answer; null when it did.</param>
-/// <param name="Took">The time until the answer.</param>
-/// <param name="Brokers">The addresses of the brokers registered with the name server.</param>
 public sealed record NameServerState(string Address, string? Problem, TimeSpan Took, IReadOnlyList<string> Brokers)
 {
     /// <summary>Null unless an AppHost has named it.</summary>
@@ -27,7 +23,6 @@ public sealed record NameServerState(string Address, string? Problem, TimeSpan T
     public int Nodes => Brokers.Count;
 }
 
-/// <summary>How a broker reacted to the last poll.</summary>
 public enum BrokerHealth
 {
     Up,
@@ -42,7 +37,6 @@ public enum BrokerHealth
     Gone,
 }
 
-/// <summary>A broker as it was at the last poll.</summary>
 public sealed record BrokerState
 {
     public required string Cluster { get; init; }
@@ -68,7 +62,6 @@ public sealed record BrokerState
     /// <summary>Whether a broker that is gone from the name servers answers at its address.</summary>
     public bool StillRuns { get; init; }
 
-    /// <summary>Whether the AppHost of this console runs the broker.</summary>
     public bool IsExpected { get; init; }
 
     /// <summary>Why the broker didn't answer.</summary>
@@ -91,7 +84,6 @@ public sealed record BrokerState
     /// <summary>The broker's runtime information under Apache's keys; empty without an answer.</summary>
     public IReadOnlyDictionary<string, string> Runtime { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The settings that <see cref="DiskRule"/> reads.</summary>
     internal IReadOnlyDictionary<string, string> DiskSettings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Why a broker that runs has not reported its runtime information; else null.</summary>
@@ -100,7 +92,6 @@ public sealed record BrokerState
     /// <summary>Whether <see cref="Runtime"/> is the answer to an earlier poll, because the broker takes long for it.</summary>
     public bool IsRuntimeLate { get; init; }
 
-    /// <summary>When <see cref="Runtime"/> arrived.</summary>
     internal DateTimeOffset? RuntimeAt { get; init; }
 
     /// <summary>How far the broker's clock is ahead of the console's; null when unknown.</summary>
@@ -192,7 +183,6 @@ public sealed record BrokerGroupState(string Cluster, string Name, IReadOnlyList
             : null;
 }
 
-/// <summary>A client of a producer group.</summary>
 public sealed record ProducerClient(
     string Group,
     string ClientId,
@@ -204,8 +194,6 @@ public sealed record ProducerClient(
 );
 
 /// <summary>The progress of a consumer group in a topic, summed over all brokers.</summary>
-/// <param name="Stored">The sum of the end offsets of all queues.</param>
-/// <param name="Consumed">The sum of the group's offsets.</param>
 /// <param name="LastConsumed">The store time of the last consumed message, from the queue with backlog that is furthest behind; null
 /// without backlog.</param>
 public sealed record TopicProgress(string Group, string Topic, long Stored, long Consumed, DateTimeOffset? LastConsumed);
@@ -230,7 +218,6 @@ public sealed record ClusterSnapshot
 
     public IReadOnlyList<NameServerState> NameServers { get; init; } = [];
 
-    /// <inheritdoc cref="ConsoleOptions.Cluster"/>
     public string? SelectedCluster { get; init; }
 
     /// <summary>The clusters that the name servers know, when the selected one is not among them; else empty.</summary>
@@ -255,7 +242,6 @@ public sealed record ClusterSnapshot
 
     public IReadOnlyList<TopicProgress> Progress { get; init; } = [];
 
-    /// <summary>When the reader read <see cref="Progress"/>.</summary>
     public DateTimeOffset ProgressAt { get; init; }
 
     /// <summary>The broker groups that are missing in <see cref="Progress"/>, because no master of theirs answered.</summary>
@@ -284,7 +270,6 @@ public sealed record ClusterSnapshot
     /// <summary>The number of dead letters that each consumer group has ever had; null until those of all groups were counted.</summary>
     public IReadOnlyDictionary<string, long>? DeadLetters { get; init; }
 
-    /// <summary>Whether RocketMQ or RocketAspire uses the group internally.</summary>
     public static bool IsSystemGroup(string group) => GroupNames.IsSystem(group) || group == MessagePuller.DefaultGroup;
 
     /// <summary>The name of the group to which a broker belongs; the address of a broker that is gone.</summary>
@@ -298,7 +283,6 @@ public sealed record ClusterSnapshot
     /// <summary>The number of brokers that should run. A group that is known only by its name has at least one.</summary>
     public int LeastNodes => Groups.Sum(static group => Math.Max(1, group.Nodes.Count));
 
-    /// <summary>The first refusal of a broker; null without one.</summary>
     public AclRefusal? Refusal => Nodes.Select(static node => node.Refusal).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>Conflicting settings between members, by consumer group. Apache's brokers don't report them.</summary>

@@ -1,14 +1,9 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console.Cluster;
 
 /// <summary>The cluster that the console connects to, and the connection's settings. Immutable.</summary>
-/// <param name="NameServers">Addresses as <c>ip:port</c>.</param>
 /// <param name="Credentials">The account that signs requests; null: requests are not signed.</param>
-/// <param name="Tls">Whether the console encrypts connections.</param>
-/// <param name="VipChannel">Whether the console uses the VIP port of brokers.</param>
 public sealed record ClusterTarget(
     IReadOnlyList<string> NameServers,
     AclCredentials? Credentials = null,
@@ -32,13 +27,10 @@ public sealed record ClusterTarget(
         Cluster = options.Cluster,
     };
 
-    /// <summary>Decides which certificates the console accepts.</summary>
     public TlsClient Trust { get; init; } = SystemTrust;
 
-    /// <inheritdoc cref="ConsoleOptions.TrustsAny"/>
     public bool TrustsAny { get; init; }
 
-    /// <inheritdoc cref="ConsoleOptions.Cluster"/>
     public string? Cluster { get; init; }
 
     /// <summary>Compares the addresses too, which equality of records doesn't.</summary>

@@ -19,9 +19,7 @@ public sealed class ConnectionActions(ConsoleOptions start, SettingsStore settin
     public bool CanRemove(string name) => Find(name) is { } entry
         && !(entry.IsOfSwitches && (start.HasNameServers || clusters.All.Count == 1));
 
-    /// <summary>Tests a connection, and saves it.</summary>
     /// <param name="opened">The settings that the user has changed; null for a new cluster.</param>
-    /// <exception cref="ArgumentException">A value is invalid.</exception>
     public Task SaveAsync(ClusterSettings entry, ClusterSettings? opened)
     {
         actions.DemandPermission();

@@ -9,7 +9,6 @@ public sealed class ConsoleCluster
 
     /// <param name="name">The name in this console, which is a part of addresses.</param>
     /// <param name="options">The console's options with the name servers and the account of this cluster.</param>
-    /// <param name="loggers">Creates the loggers.</param>
     public ConsoleCluster(string name, ConsoleOptions options, TimeProvider time, ILoggerFactory loggers)
     {
         (Name, Options) = (name, options);
@@ -40,7 +39,6 @@ public sealed class ConsoleCluster
         _polling = Poller.RunAsync(_stop.Token);
     }
 
-    /// <summary>Stores the history and closes the connection.</summary>
     public async Task StopAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

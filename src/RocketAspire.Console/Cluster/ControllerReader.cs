@@ -1,9 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>A controller as it was at the last poll.</summary>
 /// <param name="Problem">Why the controller didn't answer; null when it did.</param>
 public sealed record ControllerState(string Address, bool IsLeader, string? Problem);
 

@@ -1,6 +1,5 @@
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>A node that the AppHost of this console runs.</summary>
 /// <param name="Group">Empty for a name server.</param>
 public sealed record ExpectedNode(string Name, string Group, string Address)
 {

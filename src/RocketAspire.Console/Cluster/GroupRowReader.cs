@@ -1,15 +1,12 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Operations.Lag;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>The backlog of a consumer group in a topic.</summary>
 /// <param name="Delay">How long the oldest message that the group has not consumed has been waiting; null when unknown.</param>
 public sealed record TopicBacklog(string Topic, long Backlog, TimeSpan? Delay);
 
-/// <summary>A consumer group as the list shows it. A figure is null when it is unknown.</summary>
 /// <param name="IsPartial">Whether the figures lack a broker.</param>
 /// <param name="Rate">Consumed messages per second.</param>
 public sealed record GroupRow(

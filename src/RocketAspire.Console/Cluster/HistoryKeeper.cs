@@ -51,7 +51,6 @@ public sealed class HistoryKeeper(ConsoleOptions options, RateHistory history, T
         }
     }
 
-    /// <summary>Writes the history to its file.</summary>
     public void Save()
     {
         lock (_lock)

@@ -31,7 +31,6 @@ internal sealed class HistorySeries
         foreach (var tier in _tiers.Skip(1)) tier.Write(writer);
     }
 
-    /// <exception cref="InvalidDataException">The data is damaged.</exception>
     public static HistorySeries Read(BinaryReader reader)
     {
         var last = reader.ReadInt64();

@@ -11,7 +11,6 @@ internal sealed class ProgressReader(TimeProvider time)
     // By broker group, the consumer groups that had offsets there when it last answered.
     private readonly Dictionary<string, HashSet<string>> _groupsAt = new(StringComparer.Ordinal);
 
-    /// <param name="gaps">Receives the reasons of failed requests.</param>
     /// <returns>The snapshot with the sums, and the queues of each consumer group.</returns>
     public async Task<(ClusterSnapshot Next, IReadOnlyDictionary<string, GroupProgress> Offsets)> ReadAsync(
         OperationContext call, ClusterSnapshot now, List<string> gaps, CancellationToken cancellationToken)

@@ -17,8 +17,6 @@ public sealed class PutTimesReader
 
     private readonly Dictionary<string, long[]> _last = new(StringComparer.Ordinal);
 
-    /// <param name="broker">The broker's address.</param>
-    /// <param name="distribution">The broker's counts.</param>
     /// <param name="sinceStart">The broker counts since its start; with false it reports the last whole minute.</param>
     /// <returns>The mean and the 99th percentile in ms; null when nothing was stored, or after the first of two needed polls.</returns>
     public (double Mean, double Slow)? Read(string broker, string? distribution, bool sinceStart)

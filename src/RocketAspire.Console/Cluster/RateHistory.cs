@@ -2,7 +2,6 @@ namespace RocketAspire.Console.Cluster;
 
 public readonly record struct RatePoint(DateTimeOffset At, double Value);
 
-/// <summary>The period of a chart.</summary>
 public enum HistorySpan
 {
     HalfHour,
@@ -90,7 +89,6 @@ public sealed class RateHistory
         lock (_lock) _series.Clear();
     }
 
-    /// <summary>Replaces all series with those of another history.</summary>
     internal void TakeFrom(RateHistory other)
     {
         lock (_lock)
@@ -113,7 +111,6 @@ public sealed class RateHistory
         }
     }
 
-    /// <exception cref="InvalidDataException">The data is damaged.</exception>
     internal void Read(BinaryReader reader)
     {
         var read = new Dictionary<string, HistorySeries>(StringComparer.Ordinal);

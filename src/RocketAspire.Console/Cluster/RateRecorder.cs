@@ -4,7 +4,6 @@ using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>Adds the measurements of each poll to the history. Only the poller calls it.</summary>
 public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, HistoryKeeper keeper)
 {
     /// <summary>The time between two readings of topic rates, which take one request per topic and broker.</summary>

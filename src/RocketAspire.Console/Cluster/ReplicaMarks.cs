@@ -2,7 +2,6 @@ using RocketAspire.Operations.Replicas;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>Applies the <see cref="ReplicaCheck"/> to the polls of one cluster.</summary>
 internal sealed class ReplicaMarks(TimeProvider time)
 {
     private readonly Dictionary<(string Cluster, string Group), ReplicaCheck> _checks = [];

@@ -2,18 +2,14 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
 using RocketAspire.Operations.Health;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>One result of the status check.</summary>
-/// <param name="IsGood">Whether the checked part works.</param>
 /// <param name="Text">The result in English, which pages translate.</param>
 /// <param name="Subject">The names and addresses of the checked part.</param>
 /// <param name="Advice">What the user can do, in English.</param>
 public sealed record StatusFinding(bool IsGood, string Text, string Subject = "", string? Advice = null);
 
-/// <summary>Finds the reasons why a cluster appears empty or incomplete.</summary>
 public static class StatusCheck
 {
     public static IReadOnlyList<StatusFinding> Of(ClusterSnapshot now)

@@ -17,7 +17,6 @@ internal sealed class TargetTest(ClusterTarget target, ConsoleCluster? before, I
 
     private IReadOnlyList<string> Former => before?.Gateway.NameServers ?? [];
 
-    /// <exception cref="RocketMQException">The target fails the test.</exception>
     public async Task RunAsync()
     {
         // What only removes a name server needs no test, so it works during an outage too.

@@ -4,7 +4,6 @@ using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>A topic as the list shows it.</summary>
 /// <param name="Messages">How many messages its brokers keep.</param>
 /// <param name="Rate">Stored messages per second since the reading before; null at the first one.</param>
 /// <param name="IsPartial">Whether the figures lack a broker.</param>

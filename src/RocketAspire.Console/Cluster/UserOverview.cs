@@ -1,12 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
 /// <summary>A user of ACL 2.0, combined from all brokers and without the password.</summary>
-/// <param name="Name">The user name, which clients send as their access key.</param>
-/// <param name="IsSuper">Whether the user may do everything.</param>
-/// <param name="IsDisabled">Whether brokers refuse the user.</param>
 /// <param name="Custom">The policies on the first broker that has the user.</param>
 /// <param name="Default">The default policies, which apply when no custom policy matches.</param>
 /// <param name="On">The addresses of the brokers that have the user.</param>
@@ -21,10 +18,8 @@ public sealed record UserRow(
     bool Differs = false
 );
 
-/// <summary>The users and policies of one broker.</summary>
 internal sealed record BrokerUsers(string Address, IReadOnlyList<BrokerUser> Users)
 {
-    /// <summary>Combines the users of all brokers, with one row per name.</summary>
     public static IReadOnlyList<UserRow> Rows(IReadOnlyCollection<BrokerUsers> brokers) =>
         [
             .. from broker in brokers.OrderBy(static one => one.Address, StringComparer.Ordinal)

@@ -13,8 +13,6 @@ internal static class AllTopicsSearch
     private const int MaxRequests = 8;
 
     /// <param name="call">The cluster. Its reader skips the brokers that don't answer.</param>
-    /// <param name="text">The key or id.</param>
-    /// <param name="progress">Receives the number of searched topics.</param>
     /// <param name="onCut">Called for each topic that may have more matches than its brokers return.</param>
     public static async IAsyncEnumerable<MessageRecord> FindAsync(
         OperationContext call,

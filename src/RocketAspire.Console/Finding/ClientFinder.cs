@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Console.Messages;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Finding;
 
@@ -23,9 +22,6 @@ public sealed class ClientFinder : IDisposable
     }
 
     /// <param name="admin">The cluster. Brokers that don't answer are skipped.</param>
-    /// <param name="groups">All consumer groups.</param>
-    /// <param name="text">A part of the id or address.</param>
-    /// <param name="describe">See <see cref="BackgroundWork.RunAsync"/>.</param>
     public Task RunAsync(RocketMQAdmin admin, IReadOnlyList<GroupSummary> groups, string text, Func<Exception, string?> describe)
     {
         var done = 0;

@@ -30,10 +30,8 @@ public sealed class BackgroundWork : IDisposable
     /// <summary>0 while the total is unknown.</summary>
     public long Total => Interlocked.Read(ref _total);
 
-    /// <summary>The number of messages found, sent or written.</summary>
     public long Succeeded => Interlocked.Read(ref _succeeded);
 
-    /// <summary>The number of messages that the work left out on purpose.</summary>
     public long Skipped => Interlocked.Read(ref _skipped);
 
     /// <summary>Why the work failed, or the first problem that it continued after.</summary>
@@ -69,8 +67,6 @@ public sealed class BackgroundWork : IDisposable
         }
     }
 
-    /// <summary>Runs the work and records its result.</summary>
-    /// <param name="work">Receives the token that cancels the work.</param>
     /// <param name="describe">Returns the text for an expected failure; null for an unexpected one, which this method rethrows.</param>
     public async Task RunAsync(Func<CancellationToken, Task> work, Func<Exception, string?> describe)
     {

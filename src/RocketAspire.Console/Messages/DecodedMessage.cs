@@ -2,18 +2,22 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
 
 /// <summary>A stored message with its body as pages show it: as text, JSON or a hex dump.</summary>
-public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
+/// <param name="encoding">The user's choice among <see cref="Encodings"/>; null: UTF-8.</param>
+public sealed class DecodedMessage(MessageRecord record, string? encoding = null) : StoredMessage(record)
 {
     /// <summary>Pages show at most this part of a body, so that they stay small enough for browsers.</summary>
     public const int MaxShownBytes = 64 * 1024;
 
     public const int MaxShownHexBytes = 16 * 1024;
+
+    /// <summary>What a page offers beside UTF-8. GB18030 includes GBK.</summary>
+    public static readonly IReadOnlyList<string> Encodings = ["GB18030", "Big5", "Shift_JIS", "UTF-16LE", "UTF-16BE", "Windows-1252"];
 
     private static readonly JsonSerializerOptions Indented = new()
     {
@@ -25,7 +29,7 @@ public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
     public bool IsCut => Readable.Text is null ? Body.Length > MaxShownBytes : Readable.IsCut;
 
     /// <summary>The first <see cref="MaxShownBytes"/> bytes without the application's own compression and encoding.</summary>
-    public ReadableBody Readable => field ??= ReadableBody.Read(Body, MaxShownBytes);
+    public ReadableBody Readable => field ??= ReadableBody.Read(Body, MaxShownBytes, ChosenEncoding);
 
     public string Text => field ??= JsonEscapes.Resolve(Readable.Text ?? StoredText);
 
@@ -53,6 +57,9 @@ public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
 
     /// <summary>The first <see cref="MaxShownHexBytes"/> bytes as a hex dump, which takes about five characters per byte.</summary>
     public string Hex => field ??= ToHex(Start(MaxShownHexBytes));
+
+    private Encoding? ChosenEncoding =>
+        encoding is null ? null : CodePagesEncodingProvider.Instance.GetEncoding(encoding) ?? Encoding.GetEncoding(encoding);
 
     private ReadOnlySpan<byte> Start(int length) => Body.Span[..Math.Min(Body.Length, length)];
 

@@ -31,7 +31,6 @@ public sealed class JobList(ConsoleOptions options, AuditLog audit, TimeProvider
     private readonly Dictionary<(string Cluster, string Subject), (Job Job, Task<DateTimeOffset> End)> _jobs = [];
     private volatile bool _isStopping;
 
-    /// <summary>The running jobs of a cluster, and those that have ended lately.</summary>
     public IReadOnlyList<Job> Of(string cluster)
     {
         var oldest = time.GetUtcNow() - Shown;
@@ -44,7 +43,6 @@ public sealed class JobList(ConsoleOptions options, AuditLog audit, TimeProvider
     }
 
     /// <param name="run">Receives the function to call after each message that it has changed.</param>
-    /// <param name="record">Writes the audit entry, with the reason why the job is incomplete.</param>
     /// <returns>False when a job for the same subject is running.</returns>
     public bool TryStart(Job job, Func<Action, Task> run, Action<Change, string?> record)
     {

@@ -3,7 +3,6 @@ using RocketAspire.Console.Cluster;
 
 namespace RocketAspire.Console.Messages;
 
-/// <summary>Serves exports and message bodies as files.</summary>
 public static class MessageDownloads
 {
     public static IServiceCollection AddMessages(this IServiceCollection services) => services

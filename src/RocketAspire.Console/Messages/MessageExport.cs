@@ -1,11 +1,10 @@
-using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
 
@@ -36,13 +35,11 @@ public static class MessageExport
         "problem",
     ];
 
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static string ContentType(ExportFormat format) =>
         format == ExportFormat.Csv ? "text/csv; charset=utf-8" : "application/json; charset=utf-8";
 
-    /// <summary>Writes all messages.</summary>
     /// <param name="format">CSV begins with a byte order mark, by which spreadsheets recognize UTF-8.</param>
     /// <param name="to">The output, which the caller completes.</param>
     /// <param name="written">Called after each message.</param>
@@ -68,27 +65,8 @@ public static class MessageExport
         return $"\"{(isFormula ? "'" : "")}{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 
-    /// <summary>Returns a UTF-8 body without control characters as text, and each other body as base64.</summary>
-    public static (string Encoding, string Text) BodyOf(ReadOnlySpan<byte> body)
-    {
-        try
-        {
-            var text = Strict.GetString(body);
-            if (!text.AsSpan().ContainsAny(Controls)) return ("utf-8", text);
-        }
-        catch (DecoderFallbackException)
-        {
-            // The body is binary.
-        }
-
-        return ("base64", Convert.ToBase64String(body));
-    }
-
-    private static SearchValues<char> Controls { get; } =
-        SearchValues.Create([
-            .. Enumerable.Range(0, 32).Select(static code => (char)code).Where(static c => c is not ('\t' or '\r' or '\n')),
-            '\u007f',
-        ]);
+    public static (string Encoding, string Text) BodyOf(ReadOnlySpan<byte> body) =>
+        BodyText.IsText(body) ? ("utf-8", Encoding.UTF8.GetString(body)) : ("base64", Convert.ToBase64String(body));
 
     private static async Task WriteCsvAsync(
         IAsyncEnumerable<MessageRecord> messages,

@@ -2,7 +2,6 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
 
@@ -27,7 +26,6 @@ public sealed class MessageLookup(ClusterGateway gateway, ClusterPoller poller)
         return index.FindAsync(topic);
     }
 
-    /// <summary>Reads all messages of a scan, and reports the progress and the stopped broker groups to the work.</summary>
     public async IAsyncEnumerable<MessageRecord> ReadAllAsync(TopicScan scan, BackgroundWork work)
     {
         var call = gateway.Context;
@@ -36,7 +34,6 @@ public sealed class MessageLookup(ClusterGateway gateway, ClusterPoller poller)
         await foreach (var record in call.Admin.Messages.ScanAsync(reported, work.Token).ConfigureAwait(false)) yield return record;
     }
 
-    /// <summary>Reads messages by the brokers' ids, and reports the progress and the missing ones to the work.</summary>
     public async IAsyncEnumerable<MessageRecord> ReadSelectedAsync(IReadOnlyCollection<string> offsetIds, BackgroundWork work)
     {
         foreach (var id in offsetIds)
@@ -55,12 +52,10 @@ public sealed class MessageLookup(ClusterGateway gateway, ClusterPoller poller)
         if (stopped.Count > 0) work.Note($"the messages of {string.Join(", ", stopped)} are left out, because no broker there answers");
     }
 
-    /// <summary>The address of the page for a message's trace.</summary>
     public static string TraceAddress(DecodedMessage message) =>
         $"messages/trace?id={Uri.EscapeDataString(message.Id)}&of={Uri.EscapeDataString(message.OriginalTopic)}";
 
-    /// <summary>The address of the page for a message.</summary>
-    /// <remarks>That of a waiting message names the topic that it waits for, so that the page's form searches there.</remarks>
+    /// <summary>That of a waiting message names the topic that it waits for, so that the page's form searches there.</summary>
     public static string Address(MessageRow row)
     {
         var topic = MessagePlaces.WaitingTopics.Contains(row.Topic) ? row.RealTopic : row.Topic;

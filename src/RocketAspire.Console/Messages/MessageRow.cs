@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Console.Text;
 using RocketAspire.Operations;
@@ -53,7 +54,6 @@ public sealed record MessageRow
 
     public bool IsDeadLetter => Topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
-    /// <summary>The address of the broker that stored the message.</summary>
     public string StoreHost { get; }
 
     public int QueueId { get; }
@@ -83,7 +83,6 @@ public sealed record MessageRow
 
     public int Retries { get; }
 
-    /// <summary>The key of the message in <see cref="ResentMessages"/>.</summary>
     public string ResendKey { get; }
 
     private static (string, string?)? PlaceOf(StoredMessage message)

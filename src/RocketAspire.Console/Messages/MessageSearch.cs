@@ -1,9 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
 
-/// <summary>A running search and the messages that it has found so far.</summary>
 public sealed class MessageSearch : IDisposable
 {
     /// <summary>The search stops at this number of rows to limit memory; an export contains all messages.</summary>
@@ -26,7 +25,6 @@ public sealed class MessageSearch : IDisposable
     /// <summary>A broker has returned only a part of its matches.</summary>
     public void NoteCut() => _isCut = true;
 
-    /// <summary>Returns the rows of a page, and whether the search as a whole is cut.</summary>
     internal Limited<MessageRow> Page(int page, int size)
     {
         lock (_gate) return new([.. _rows.Skip(page * size).Take(size)], _isCut);
@@ -34,7 +32,6 @@ public sealed class MessageSearch : IDisposable
 
     /// <summary>Reads until the end, a cancellation or <see cref="MaxRows"/>.</summary>
     /// <param name="find">Reads the messages; receives the callback for progress and the token that cancels it.</param>
-    /// <param name="describe">See <see cref="BackgroundWork.RunAsync"/>.</param>
     public Task RunAsync(
         Func<Action<Client.ScanProgress>, CancellationToken, IAsyncEnumerable<MessageRecord>> find,
         Func<Exception, string?> describe

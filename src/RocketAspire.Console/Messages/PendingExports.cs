@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Console.Messages;
 
@@ -9,11 +9,6 @@ public enum ExportFormat
     Json,
 }
 
-/// <summary>An export that a page has prepared and its browser downloads.</summary>
-/// <param name="FileName">The name under which the browser stores the file.</param>
-/// <param name="Format">The format of the file.</param>
-/// <param name="Messages">Reads the messages and reports progress to the work that it receives.</param>
-/// <param name="Work">The progress that the page shows.</param>
 public sealed record PendingExport(
     string FileName,
     ExportFormat Format,
@@ -33,7 +28,6 @@ public sealed class PendingExports(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (PendingExport Export, DateTimeOffset Until)> _exports = new(StringComparer.Ordinal);
 
-    /// <returns>The address of the download.</returns>
     public string Add(PendingExport export)
     {
         var id = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));

@@ -2,11 +2,9 @@ using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Console.Messages;
 
-/// <summary>How far this console has resent a message.</summary>
 public enum ResentState
 {
     Sending,
@@ -42,7 +40,6 @@ public sealed class ResentMessages(TimeProvider time)
     /// <summary>
     /// Reserves a message for sending. Returns false while the console is sending it, and after that unless <paramref name="again"/>.
     /// </summary>
-    /// <param name="key">The result of <see cref="KeyOf"/>.</param>
     /// <param name="again">Also reserves a message that was sent before.</param>
     public bool TryReserve(string key, bool again)
     {
@@ -93,7 +90,6 @@ public sealed class ResentMessages(TimeProvider time)
         }
     }
 
-    /// <summary>Ends the reservation of a message that was not sent.</summary>
     private void Release(string key)
     {
         // The key stays in _order; removing it a second time has no effect.

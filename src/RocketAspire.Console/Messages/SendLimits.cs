@@ -8,7 +8,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
 
-/// <summary>The limits, delay levels and queues that apply to messages sent to a topic.</summary>
 /// <param name="MaxBodyBytes">The lowest limit of the topic's brokers.</param>
 /// <param name="Delays">The delays by level; empty when the topic's brokers have different settings.</param>
 /// <param name="Queues">The writable queues in the order that sharding keys refer to.</param>

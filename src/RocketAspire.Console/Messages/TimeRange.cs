@@ -2,7 +2,6 @@ using System.Globalization;
 
 namespace RocketAspire.Console.Messages;
 
-/// <summary>The time range of a search, which pages also carry in their addresses.</summary>
 /// <param name="Choice">The last 1, 24 or 72 hours; or all, or custom.</param>
 /// <param name="Begin">Only with custom.</param>
 /// <param name="End">Only with custom.</param>
@@ -10,7 +9,6 @@ public sealed record TimeRange(string Choice, DateTimeOffset? Begin, DateTimeOff
 {
     public static readonly TimeRange Day = new("24", null, null);
 
-    /// <param name="hours">The choice in the address.</param>
     /// <param name="from">Unix milliseconds. With <paramref name="from"/> or <paramref name="to"/> the range is custom.</param>
     /// <param name="to">Unix milliseconds.</param>
     /// <param name="otherwise">The result without a valid parameter.</param>

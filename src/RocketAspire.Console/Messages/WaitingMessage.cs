@@ -18,13 +18,9 @@ public enum WaitingKind
     GivenUp,
 }
 
-/// <summary>A message that the broker doesn't deliver yet.</summary>
 /// <param name="Row">The message in the internal topic.</param>
-/// <param name="BrokerName">The broker group that stores the message.</param>
-/// <param name="BrokerAddress">The address of the group's master.</param>
 /// <param name="DueAt">Unix milliseconds; null for half messages.</param>
 /// <param name="Level">The delay level; 0 without one.</param>
-/// <param name="Checks">How often the broker has asked the producer about the transaction.</param>
 /// <param name="MaxChecks">The number of checks after which the broker gives up.</param>
 public sealed record WaitingMessage(
     MessageRow Row,
@@ -36,7 +32,6 @@ public sealed record WaitingMessage(
     int? MaxChecks = null
 );
 
-/// <summary>The waiting messages of one kind.</summary>
 /// <param name="Messages">The first of them, by delivery time; half messages by age.</param>
 /// <param name="Total">The number of all waiting messages; null when the reader has stopped before their end.</param>
 internal sealed record WaitingMessages(Limited<WaitingMessage> Messages, long? Total)

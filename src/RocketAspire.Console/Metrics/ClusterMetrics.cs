@@ -3,12 +3,10 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Metrics;
 
-/// <summary>The metrics of clusters, from the last poll of each.</summary>
 internal static class ClusterMetrics
 {
     private const string Prefix = "rocketmq_console_";
 
-    /// <param name="clusters">The name of each cluster in this console, and its state.</param>
     public static string Of(IReadOnlyList<(string Name, ClusterSnapshot Now)> clusters)
     {
         var text = new MetricsText();

@@ -4,7 +4,6 @@ using RocketAspire.Console.Cluster;
 
 namespace RocketAspire.Console.Metrics;
 
-/// <summary>Serves metrics for Prometheus.</summary>
 internal static class MetricsEndpoint
 {
     public const string Path = "/metrics";

@@ -17,7 +17,6 @@ public sealed class MetricsText
 
     /// <summary>Begins a metric. All its values follow before the next metric begins, as the format demands.</summary>
     /// <param name="name">The name; it ends in <c>_total</c> for a counter.</param>
-    /// <param name="help">One line that says what is measured.</param>
     public MetricsText Metric(string name, string help)
     {
         _metric = name;

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using RocketAspire.Operations.Health;
 
@@ -16,7 +17,6 @@ public sealed record ConsoleSettings
     public AlertSettings Alerts { get; set; } = new();
 }
 
-/// <summary>How the console reaches a cluster.</summary>
 public sealed record ClusterSettings
 {
     /// <summary>The name, which is a part of addresses: 1 to 40 letters, digits and <c>. _ -</c>.</summary>
@@ -26,7 +26,6 @@ public sealed record ClusterSettings
     public string Namesrv { get; set; } = "";
 
     /// <summary>The brokerClusterName of one of several clusters on these name servers; null: all.</summary>
-    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
     public string? Cluster { get; set; }
 
     /// <summary>The account that signs requests; null: requests are not signed.</summary>
@@ -40,7 +39,6 @@ public sealed record ClusterSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TrustAny { get; set; }
 
-    /// <summary>Whether the console uses the VIP port of brokers.</summary>
     public bool Vip { get; set; }
 
     /// <summary>Only in a correction: the switches whose place it takes. Without a secret key of its own, it uses theirs.</summary>
@@ -52,7 +50,6 @@ public sealed record ClusterSettings
     public override string ToString() => $"{Name} ({Namesrv})";
 }
 
-/// <summary>What the console reports as a problem, and the targets that it notifies.</summary>
 public sealed record AlertSettings
 {
     public AlertRules Rules { get; set; } = new();
@@ -63,19 +60,14 @@ public sealed record AlertSettings
 /// <summary>The limits above which something is a problem; 0 means that the console doesn't report it.</summary>
 public sealed record AlertRules
 {
-    /// <summary>Messages that a consumer group has not consumed.</summary>
     public long BacklogMessages { get; set; } = 10_000;
 
-    /// <summary>How long a consumer group is behind, in minutes.</summary>
     public int BacklogMinutes { get; set; } = 10;
 
-    /// <summary>New dead letters of a consumer group.</summary>
     public long DeadLetters { get; set; } = 1;
 
-    /// <summary>The used part of a broker's disk, in percent.</summary>
     public int DiskPercent { get; set; } = DiskRule.AlarmPercent;
 
-    /// <summary>Whether a name server or broker that doesn't answer is a problem.</summary>
     public bool LostNodes { get; set; } = true;
 
     /// <summary>A problem is reported when it has lasted for so many seconds, and its end likewise.</summary>
@@ -96,26 +88,25 @@ public sealed record AlertRules
         + $"lostNodes={LostNodes}, afterSeconds={AfterSeconds}, ignoredGroups={IgnoredGroups}, language={Language}, timeZone={TimeZone}";
 }
 
-[JsonConverter(typeof(JsonStringEnumConverter<AlertTargetKind>))]
+[JsonConverter(typeof(AlertTargetKindJson))]
 public enum AlertTargetKind
 {
-    [JsonStringEnumMemberName("webhook")]
     Webhook,
-
-    [JsonStringEnumMemberName("mail")]
     Mail,
-
-    [JsonStringEnumMemberName("dingtalk")]
     DingTalk,
-
-    [JsonStringEnumMemberName("wecom")]
     WeCom,
-
-    [JsonStringEnumMemberName("feishu")]
     Feishu,
 }
 
-/// <summary>A receiver of notifications.</summary>
+/// <summary>Writes a kind in lower case, and reads it in any.</summary>
+internal sealed class AlertTargetKindJson() : JsonStringEnumConverter<AlertTargetKind>(new LowerCase(), allowIntegerValues: false)
+{
+    private sealed class LowerCase : JsonNamingPolicy
+    {
+        public override string ConvertName(string name) => name.ToLowerInvariant();
+    }
+}
+
 public sealed record AlertTarget
 {
     public string Name { get; set; } = "";
@@ -134,7 +125,6 @@ public sealed record AlertTarget
     /// <summary>The account at the mail server; null: none.</summary>
     public string? User { get; set; }
 
-    /// <summary>The sender of mails.</summary>
     public string? From { get; set; }
 
     /// <summary>The receivers of mails, separated by commas.</summary>
@@ -160,6 +150,12 @@ public sealed record AlertTarget
     WriteIndented = true,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    PropertyNameCaseInsensitive = true,
+    ReadCommentHandling = JsonCommentHandling.Skip,
+    AllowTrailingCommas = true,
+    AllowDuplicateProperties = false,
+    RespectNullableAnnotations = true,
+    NumberHandling = JsonNumberHandling.AllowReadingFromString,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(ConsoleSettings))]
 internal sealed partial class ConsoleSettingsJson : JsonSerializerContext;

@@ -7,7 +7,6 @@ public static class PrivateFile
 {
     /// <summary>Writes a temporary file and renames it, so that a crash leaves the previous content.</summary>
     /// <exception cref="IOException">The file can't be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">The file can't be written.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Settings;
 
-/// <summary>The settings could not be saved, and the previous ones stay valid.</summary>
 public sealed class SettingsNotSavedException(string reason) : RocketMQException($"the settings were not saved: {reason}");
 
 /// <summary>Reads the settings file, and again when it changes; writes it when a page changes a setting. Thread-safe.</summary>
@@ -17,7 +16,7 @@ public sealed class SettingsStore : IAsyncDisposable
     private readonly ITimer? _watch;
     private volatile ConsoleSettings _current = new();
     private volatile string? _problem;
-    private WrittenJson _file = WrittenJson.None;
+    private WrittenJson _file = new([]);
     private (DateTime At, long Length) _seen;
 
     /// <summary>Whether the file has content that the console can't read, and that saving would destroy.</summary>
@@ -28,7 +27,12 @@ public sealed class SettingsStore : IAsyncDisposable
         (Path, _logger) = (path, logger);
         if (path is null) return;
         _seen = Stamp(path);
-        if (_seen != default) (_file, _current) = Read(path);
+        if (_seen != default)
+        {
+            (_file, var settings) = Read(path);
+            _current = settings ?? _current;
+        }
+
         _watch = time.CreateTimer(static self => ((SettingsStore)self!).ReadIfChanged(), this, CheckInterval, CheckInterval);
     }
 
@@ -44,12 +48,9 @@ public sealed class SettingsStore : IAsyncDisposable
     public string? Problem => _problem;
 
     /// <param name="path">The file, which need not exist yet; null for none.</param>
-    /// <param name="time">Times the checks for changes.</param>
-    /// <param name="logger">Logs changes by other programs.</param>
     /// <exception cref="InvalidDataException">The file is invalid. The message is one line.</exception>
     public static SettingsStore Open(string? path, TimeProvider time, ILogger logger) => new(path, time, logger);
 
-    /// <summary>Changes the settings, and the file when there is one.</summary>
     /// <exception cref="ArgumentException">The new settings are invalid. The message is one line.</exception>
     /// <exception cref="SettingsNotSavedException">The file can't be written, or has a mistake.</exception>
     public void Change(Func<ConsoleSettings, ConsoleSettings> change)
@@ -100,7 +101,7 @@ public sealed class SettingsStore : IAsyncDisposable
             if (stamp == default) return Keep($"{path}: the file is missing; write {{}} into it to remove all settings");
             var (file, settings) = Read(path);
             (_file, _isUnread) = (file, false);
-            if (file.IsEmpty) return Keep($"{path}: the file is empty; write {{}} into it to remove all settings");
+            if (settings is null) return Keep($"{path}: the file is empty; write {{}} into it to remove all settings");
             (_current, _problem) = (settings, null);
             Log.SettingsRead(_logger, path);
             return true;
@@ -134,14 +135,14 @@ public sealed class SettingsStore : IAsyncDisposable
         }
     }
 
-    private static (WrittenJson File, ConsoleSettings Settings) Read(string path)
+    /// <returns>No settings when the file is empty.</returns>
+    private static (WrittenJson File, ConsoleSettings? Settings) Read(string path)
     {
         try
         {
-            using var stream = EditedFile.Open(path);
-            var file = WrittenJson.Parse(stream);
-            var settings = file.Read(ConsoleSettingsJson.Default.ConsoleSettings) ?? new ConsoleSettings();
-            if (SettingsValidation.Mistakes(settings).FirstOrDefault() is ({ } place, { } why))
+            var file = new WrittenJson(EditedFile.ReadBytes(path, WrittenJson.MaxBytes));
+            var settings = file.Read(ConsoleSettingsJson.Default.ConsoleSettings);
+            if (settings is not null && SettingsValidation.Mistakes(settings).FirstOrDefault() is ({ } place, { } why))
                 throw WrittenJson.Mistake(file.LineOf(place), why);
             return (file, settings);
         }

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Settings;
 
-/// <summary>Finds wrong values in settings, from the file and from pages alike.</summary>
 public static class SettingsValidation
 {
     internal const string HalfAccount = "accessKey and secretKey belong together";
@@ -13,9 +12,16 @@ public static class SettingsValidation
     /// <summary>One line with the first wrong value and the allowed ones; null when all are right.</summary>
     public static string? WhyInvalid(ConsoleSettings settings) => Mistakes(settings).FirstOrDefault().Why;
 
-    /// <summary>The wrong values, each with its path in the file.</summary>
     internal static IEnumerable<(string Place, string Why)> Mistakes(ConsoleSettings settings)
     {
+        // The serializer lets null pass as an entry.
+        object?[] entries = [.. settings.Clusters, .. settings.Corrections ?? [], .. settings.Alerts.Targets];
+        if (entries.Contains(null))
+        {
+            yield return ("", "a list has the entry null; remove it");
+            yield break;
+        }
+
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (i, cluster) in settings.Clusters.Index())
         {

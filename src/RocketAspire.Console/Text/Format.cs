@@ -4,7 +4,6 @@ using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Text;
 
-/// <summary>Formats numbers and durations for pages.</summary>
 public static partial class Format
 {
     public static string Count(long? value) => Figures.Count(value);
@@ -12,7 +11,6 @@ public static partial class Format
     /// <summary>Formats a count to which a part of the cluster may be missing: as a lower limit, and 0 as unknown.</summary>
     public static string Count(long? value, bool isPartial) => !isPartial ? Count(value) : value > 0 ? "≥ " + Count(value) : "?";
 
-    /// <inheritdoc cref="Figures.Rate"/>
     public static string Rate(double? value) => value is { } rate ? Figures.Rate(rate) : "–";
 
     /// <summary>Formats a rate to which a part of the cluster may be missing: as a lower limit, and 0 as unknown.</summary>
@@ -26,7 +24,6 @@ public static partial class Format
         return (bytes / Math.Pow(1024, exponent)).ToString("0.#", CultureInfo.InvariantCulture) + " " + "KMGTPE"[exponent - 1] + "iB";
     }
 
-    /// <inheritdoc cref="Figures.Span"/>
     public static string Span(TimeSpan span) => Figures.Span(span);
 
     /// <summary>Formats how long a message has waited, in whole seconds and like a count that may be partial.</summary>

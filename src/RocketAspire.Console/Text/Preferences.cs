@@ -22,7 +22,6 @@ public sealed class Preferences
 
     public ReaderZone Zone { get; set; } = ReaderZone.Utc;
 
-    /// <summary>Returns the text in the user's language.</summary>
     public string this[string english] => Translations.Find(english, Language) ?? english;
 
     /// <summary>Returns an exception's message; that of a refused operation in the user's language.</summary>
@@ -48,6 +47,5 @@ public sealed class Preferences
         _ => request.Headers.AcceptLanguage.ToString().StartsWith("zh", StringComparison.OrdinalIgnoreCase) ? "zh" : "en",
     };
 
-    /// <summary>Reads the colours from the user's choice, else from the system's scheme.</summary>
     public static bool DarkOf(HttpRequest request) => (request.Cookies[ThemeCookie] ?? request.Cookies[SystemCookie]) == "dark";
 }

@@ -35,32 +35,30 @@ public sealed class ReaderZone
         return new(TimeZoneInfo.CreateCustomTimeZone(parts[0], TimeSpan.FromMinutes(minutes), parts[0], parts[0]), parts[0]);
     }
 
-    /// <summary>The zone with a name such as <c>Asia/Shanghai</c>; null when this machine doesn't know it.</summary>
-    /// <remarks>Windows has other names for its zones, and .NET translates them only with ICU, which the console doesn't load.</remarks>
-    public static ReaderZone? Find(string name) =>
-        TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
-        || (TZConvert.TryIanaToWindows(name, out var onWindows) && TimeZoneInfo.TryFindSystemTimeZoneById(onWindows, out zone))
-            ? new(zone, name)
-            : null;
+    /// <summary>The zone with a name such as <c>Asia/Shanghai</c> or <c>China Standard Time</c>; null when it is unknown here.</summary>
+    /// <remarks>.NET translates between these two kinds of names only with ICU, which the console doesn't load.</remarks>
+    public static ReaderZone? Find(string name)
+    {
+        if (TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)) return new(zone, name);
+        var hasOtherName = TZConvert.TryIanaToWindows(name, out var other) || TZConvert.TryWindowsToIana(name, out other);
+        return hasOtherName && TimeZoneInfo.TryFindSystemTimeZoneById(other!, out zone) ? new(zone, name) : null;
+    }
 
     public DateTimeOffset Convert(DateTimeOffset time) => TimeZoneInfo.ConvertTime(time, _zone);
 
     /// <summary>Formats a time; a dash when there is none.</summary>
     public string Show(DateTimeOffset time) => Show(time, Seconds);
 
-    /// <inheritdoc cref="Show(DateTimeOffset)"/>
     public string Show(long unixMs) => Show(FromUnix(unixMs));
 
     /// <summary>With milliseconds, for messages.</summary>
     public string ShowExactly(DateTimeOffset time) => Show(time, Seconds + ".fff");
 
-    /// <inheritdoc cref="ShowExactly(DateTimeOffset)"/>
     public string ShowExactly(long unixMs) => ShowExactly(FromUnix(unixMs));
 
     /// <summary>With the zone's name, for notices that are read elsewhere.</summary>
     public string ShowNamed(DateTimeOffset time) => $"{Show(time)} ({Name})";
 
-    /// <summary>Formats a time for a field of the type <c>datetime-local</c>.</summary>
     public string ToInput(DateTimeOffset? time) => time is { } given ? Convert(given).ToString(Input, CultureInfo.InvariantCulture) : "";
 
     /// <summary>Null when such a field is empty or holds no sensible time.</summary>

@@ -3,11 +3,10 @@ using System.Resources;
 
 namespace RocketAspire.Console.Text;
 
-/// <summary>Reads the texts of the pages from <c>Chinese.resx</c> and <c>English.resx</c>.</summary>
-/// <remarks>
+/// <summary>
 /// Both are neutral resources of this assembly. With invariant globalization .NET creates no culture for Chinese, so it would never find
 /// a satellite assembly. Resource files hold no two names that differ only in letter case; lookups therefore ignore case.
-/// </remarks>
+/// </summary>
 internal static class Translations
 {
     private static readonly ResourceManager Chinese = Open(nameof(Chinese));

@@ -6,7 +6,6 @@ using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
-/// <summary>The statements on the inbox's table.</summary>
 /// <remarks>
 /// For batches and on other databases than PostgreSQL, it reads the keys, inserts the missing ones, and reads again after a failure.
 /// </remarks>

@@ -40,7 +40,6 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings? consumer)
             return ActivatorUtilities.CreateInstance<InboxTransaction<TContext>>(lasting);
         });
 
-    /// <exception cref="InvalidOperationException">With this registration, the inbox would lose effects.</exception>
     public static async Task CheckAsync(IServiceProvider services)
     {
         var (scope, other) = (services.CreateAsyncScope(), services.CreateAsyncScope());

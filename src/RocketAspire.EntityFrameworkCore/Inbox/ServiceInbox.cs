@@ -5,7 +5,6 @@ using RocketAspire.Client.Handlers;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
-/// <summary>One call of AddRocketMQInbox.</summary>
 internal sealed record ServiceInbox<TContext>(TimeSpan Retention) : IServiceInbox
     where TContext : DbContext
 {

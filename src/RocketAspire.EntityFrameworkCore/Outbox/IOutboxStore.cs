@@ -1,6 +1,5 @@
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
-/// <summary>A row as the relay reads it.</summary>
 internal sealed record PendingMessage(long Id, long KeyHash, string MessageId, string Topic, int Attempts, long RetryAtMs)
 {
     /// <summary>Null for a large message, which the relay reads only when it sends it.</summary>
@@ -30,7 +29,6 @@ internal interface IOutboxStore
     /// <summary>Returns the postponed rows that are due until a time, the earliest first.</summary>
     Task<List<PendingMessage>> ReadPostponedAsync(DateTimeOffset until, int limit, CancellationToken token);
 
-    /// <summary>Returns those of the keys that have held rows.</summary>
     Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token);
 
     /// <summary>Null: another relay has sent the message, or an operator has discarded it.</summary>

@@ -23,7 +23,6 @@ internal sealed class LeaseStatements
     }
 
     /// <param name="expired">The version in which the lease of another relay may be taken.</param>
-    /// <returns>The number of changed rows.</returns>
     public static Task<int> TakeAsync(DbContext db, string connection, string owner, long expired, CancellationToken token) =>
         RunAsync(db, Of(db)._take, [connection, owner, expired], token);
 

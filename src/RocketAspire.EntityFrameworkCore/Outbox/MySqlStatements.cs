@@ -25,7 +25,6 @@ internal static class MySqlStatements
         return db.Database.ExecuteSqlRawAsync(sql, [expiredAtMs, .. ids], token);
     }
 
-    /// <summary>Holds the rows, and sets further properties.</summary>
     public static Task<int> HoldAsync(
         DbContext db, IReadOnlyCollection<PendingMessage> messages, (string Property, object Value)[] values, CancellationToken token)
     {

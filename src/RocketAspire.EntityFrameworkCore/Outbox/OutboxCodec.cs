@@ -22,7 +22,6 @@ internal static partial class OutboxCodec
     // So that the number after each hash fits into a long.
     private const long HashMask = long.MaxValue >> 1;
 
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public static OutboxRow Write(
         RocketMQMessage published, string id, string connection, TimeProvider clock, RocketMQMessage? intercepted = null)
     {
@@ -62,7 +61,6 @@ internal static partial class OutboxCodec
     }
 
     /// <param name="clock">The application's clock, if the message is for a broker.</param>
-    /// <exception cref="JsonException">The headers are damaged.</exception>
     public static RocketMQMessage Read(string id, string topic, string headers, byte[] body, TimeProvider? clock = null)
     {
         var read = JsonSerializer.Deserialize(headers, Json.Default.Headers) ?? throw new JsonException("the headers are null");

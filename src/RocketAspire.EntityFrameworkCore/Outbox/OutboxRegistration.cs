@@ -32,7 +32,6 @@ internal sealed class OutboxRegistration(Type context, string connection, string
         return [.. calls.Select(call => call.TargetIn(services))];
     }
 
-    /// <exception cref="InvalidOperationException">The context already has this outbox.</exception>
     public static void Add<TContext>(
         IServiceCollection collection, IConfiguration configuration, string connection, string? key, RocketMQOutboxSettings settings)
         where TContext : DbContext

@@ -25,7 +25,6 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
     private readonly ConcurrentQueue<Failure> _failed = new();
     private readonly ConcurrentDictionary<long, (PendingMessage Row, DateTimeOffset DueAt)> _postponed = new();
 
-    /// <summary>The rows that a broker has acknowledged.</summary>
     public IReadOnlyCollection<PendingMessage> Sent => _sent;
 
     /// <summary>The cluster took no message, and the cause wasn't a topic or a message.</summary>

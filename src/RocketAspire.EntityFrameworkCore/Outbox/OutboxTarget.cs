@@ -71,7 +71,6 @@ internal sealed class OutboxTarget
     /// <summary>The producer that sends; null: the application has replaced it, as a test does.</summary>
     public RocketMQProducer? Client => Producer as RocketMQProducer;
 
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutboxRow RowOf(RocketMQMessage message)
     {
         var intercepted = Client?.BeforeStoring(message) ?? message;

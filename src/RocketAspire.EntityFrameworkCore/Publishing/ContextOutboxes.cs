@@ -10,14 +10,12 @@ using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
-/// <summary>Finds the outbox of a context, and adds messages to it.</summary>
 internal static class ContextOutboxes
 {
     private static readonly UniqueKeyGenerator Ids = new(TimeProvider.System);
 
     /// <param name="connection">Null: the outbox without a key, or else the only one.</param>
     /// <returns>Null: no application has made the context, so a relay must adopt its messages.</returns>
-    /// <exception cref="InvalidOperationException">The application has no such outbox, or the model lacks the tables.</exception>
     public static OutboxTarget? Find(DbContext db, string? connection)
     {
         ArgumentNullException.ThrowIfNull(db);
@@ -33,7 +31,6 @@ internal static class ContextOutboxes
     }
 
     /// <returns>The id of the message that the context will save.</returns>
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public static string Add(DbContext db, OutboxTarget? target, string? connection, RocketMQMessage message)
     {
         target?.ChooseStore(db);

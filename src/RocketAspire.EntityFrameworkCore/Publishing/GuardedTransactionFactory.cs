@@ -6,7 +6,6 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
-/// <summary>Wraps each transaction that EF owns in a <see cref="GuardedTransaction"/>.</summary>
 /// <remarks>
 /// A context that is made with new, or has <c>UseInternalServiceProvider</c> or another <c>IRelationalTransactionFactory</c>, lacks the
 /// wrapper, so its next save after such a disposal throws.

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
-/// <summary>Creates the services of a provider that the outbox wraps.</summary>
 internal static class ReplacedServices
 {
     private static readonly ConditionalWeakTable<IModelSource, ServiceCollection> ByProvider = [];

@@ -55,7 +55,6 @@ internal sealed class TrackedChanges(DbContext db)
         }
     }
 
-    /// <summary>Whether the next save would write more than messages.</summary>
     public bool HasOthers()
     {
         if (_lastChanged is not null && IsOtherChange(db.Entry(_lastChanged))) return true;

@@ -43,7 +43,6 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
     private IEnumerable<PublishedRow> Unsaved => _unsaved.Where(static row => row.Doubt != Doubt.Withdrawn);
 
     /// <summary>Adds a message to the context. It replaces an equal one of a failed attempt.</summary>
-    /// <returns>The id of the message that the context will save.</returns>
     public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, bool followsWrite)
     {
         // EF doesn't report a save that fails while it detects changes.
@@ -205,7 +204,6 @@ internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger 
     private static bool FollowsCommittedSave(PublishedRow row) =>
         row is { Transaction: null, Doubt: Doubt.None or Doubt.OtherTransaction, FollowsWrite: true };
 
-    /// <exception cref="InvalidOperationException">A save or commit in this transaction would break the law.</exception>
     private void Check(WatchedTransaction? transaction)
     {
         if (transaction?.Dropped is { } parted) throw Breach.CrossesSavepoint.For(db, parted);

@@ -50,7 +50,6 @@ internal sealed class WatchedContext(DbContext db)
     public static object? TransactionIdOf(DbContext db) =>
         (object?)db.Database.CurrentTransaction?.TransactionId ?? db.Database.GetEnlistedTransaction() ?? Transaction.Current;
 
-    /// <returns>The id of the message that the context will save.</returns>
     /// <exception cref="InvalidOperationException">The context still tracks what a failed transaction has saved.</exception>
     public string Publish(OutboxTarget? target, OutboxRow row)
     {

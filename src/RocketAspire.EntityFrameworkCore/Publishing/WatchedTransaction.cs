@@ -21,7 +21,6 @@ internal sealed class WatchedTransaction(object id, long firstStep)
     /// <summary>The step of the last accepted save of the application's entities; 0: none.</summary>
     public long LastSaveStep { get; set; }
 
-    /// <summary>The step of each savepoint.</summary>
     public List<long> Savepoints { get; } = [];
 
     public Stack<(long Step, long Id, PublishedRow Message)> Saved { get; } = [];
@@ -32,7 +31,6 @@ internal sealed class WatchedTransaction(object id, long firstStep)
     /// <summary>The first message that was unsaved at a savepoint; null: none.</summary>
     public PublishedRow? UnsavedAtSavepoint { get; set; }
 
-    /// <summary>Whether the context has published in it.</summary>
     public bool HasMessages { get; set; }
 
     public static void WakeRelays(IEnumerable<(long Step, long Id, PublishedRow Message)> committed)

@@ -7,7 +7,7 @@ namespace RocketAspire.EntityFrameworkCore.Tables;
 /// <summary>Gives values to the required columns that the application adds to all tables, such as those for an audit.</summary>
 /// <remarks>
 /// Leases and keys belong to no request, so no tenant or user exists for them. Removing such columns from the model would invalidate
-/// released migrations. A reference or a unique column has no neutral value, so such a table gets its rows through SaveChanges.
+/// users' migrations. A reference or a unique column has no neutral value, so such a table gets its rows through SaveChanges.
 /// </remarks>
 internal static class AddedColumns
 {

@@ -36,7 +36,6 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
     public void Use(KeptContext context) => _kept.Value = context;
 
     /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
-    /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
     public Task CheckAsync(Action<DbContext> check) => InScopeAsync(scope =>
     {
         ModelCheck.HasTables(scope.Db);

@@ -15,7 +15,6 @@ internal static class ModelCheck
     // A column for headers or bodies with a lower limit wouldn't hold ordinary messages.
     private const int LeastContentLength = 1024;
 
-    /// <exception cref="InvalidOperationException">The model lacks the tables.</exception>
     public static void HasTables(DbContext db)
     {
         if (db.Model.FindEntityType(typeof(OutboxRow)) is not null) return;
@@ -24,8 +23,6 @@ internal static class ModelCheck
             + "its OnModelCreating, and add a migration");
     }
 
-    /// <returns>The warnings.</returns>
-    /// <exception cref="InvalidOperationException">The outbox can't work with this model.</exception>
     public static List<string> Outbox(DbContext db)
     {
         if (!NeedsCheck(db)) return [];
@@ -46,7 +43,6 @@ internal static class ModelCheck
     }
 
     /// <returns>The warning; null: none.</returns>
-    /// <exception cref="InvalidOperationException">The inbox can't work with this model.</exception>
     public static string? Inbox(DbContext db)
     {
         if (!NeedsCheck(db)) return null;
@@ -75,7 +71,6 @@ internal static class ModelCheck
         return text.Length <= limit ? text : text[..(char.IsHighSurrogate(text[limit - 1]) ? limit - 1 : limit)];
     }
 
-    /// <summary>Returns the length that the database allows in a column.</summary>
     public static int LimitOf(DbContext db, Type row, string property)
     {
         var size = db.Model.FindEntityType(row)!.GetProperty(property).FindTypeMapping() is RelationalTypeMapping column ? column.Size : 0;

@@ -10,7 +10,6 @@ namespace RocketAspire.EntityFrameworkCore.Tables;
 /// </summary>
 internal static class SqliteFile
 {
-    /// <exception cref="InvalidOperationException">The context uses a SQLite file that doesn't exist.</exception>
     public static void Demand(DbContext db)
     {
         if (!Providers.IsSqlite(db) || Providers.IsTestDatabase(db)) return;

@@ -12,14 +12,13 @@ namespace RocketAspire.Faults.Deliveries;
 /// may share one instance.
 /// </summary>
 /// <remarks>A fault that lost a message would fail a correct service.</remarks>
-public sealed class DeliveryFaults(IDeliveryPlan plan)
+internal sealed class DeliveryFaults(IDeliveryPlan plan)
 {
     private readonly PullFaults _pulls = new(plan);
     private readonly PopFaults _pops = new(plan);
     private volatile bool _wasActive;
     private int _filtering;
 
-    /// <summary>Whether a fault has begun and has yet to reach its consumer.</summary>
     public bool IsBusy => Volatile.Read(ref _filtering) + _pulls.Rewinds.Count + _pulls.Takeovers.Count + _pops.Count > 0;
 
     /// <summary>A broker that never had a fault pays for one field.</summary>

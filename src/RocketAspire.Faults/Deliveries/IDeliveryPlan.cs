@@ -1,8 +1,6 @@
-using RocketAspire.Protocol.Messages;
-
 namespace RocketAspire.Faults.Deliveries;
 
-public enum DeliveryFault
+internal enum DeliveryFault
 {
     /// <summary>The group's progress is lost, so the message comes again.</summary>
     Redelivery,
@@ -14,12 +12,11 @@ public enum DeliveryFault
     Reordering,
 }
 
-/// <summary>One message in a broker's answer to a consumer.</summary>
 /// <param name="Topic">The topic that the message was sent to, also for a retry.</param>
-public sealed record OutgoingDelivery(string Group, string Topic, MessageRecord Record, bool IsPop);
+internal sealed record OutgoingDelivery(string Group, string Topic, MessageRecord Record, bool IsPop);
 
 /// <summary>Decides which deliveries meet a fault, and learns what happened.</summary>
-public interface IDeliveryPlan
+internal interface IDeliveryPlan
 {
     /// <summary>False: the broker's answers pass unread.</summary>
     bool IsActive { get; }
@@ -27,7 +24,6 @@ public interface IDeliveryPlan
     /// <summary>Whether this delivery meets the fault. True at most once for each message, group and fault.</summary>
     bool Takes(DeliveryFault fault, OutgoingDelivery delivery);
 
-    /// <summary>The fault has had its effect, which <paramref name="effect"/> describes.</summary>
     void Fired(DeliveryFault fault, OutgoingDelivery delivery, string effect);
 
     void Delivered(OutgoingDelivery delivery);

@@ -7,7 +7,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Faults.Deliveries;
 
 /// <summary>Asks a pulling consumer how far it is. By itself it reports that only every few seconds.</summary>
-public static class MemberProgress
+internal static class MemberProgress
 {
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 

@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Faults.Deliveries;
 
 /// <summary>Repeats and reorders a share of all messages. A message meets each fault only at its first delivery.</summary>
-public sealed class PercentPlan : IDeliveryPlan
+internal sealed class PercentPlan : IDeliveryPlan
 {
     private readonly Lock _gate = new();
 

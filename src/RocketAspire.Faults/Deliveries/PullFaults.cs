@@ -8,8 +8,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Faults.Deliveries;
 
-/// <summary>A broker whose deliveries meet faults.</summary>
-/// <param name="SendBack">Its processor of CONSUMER_SEND_MSG_BACK.</param>
 internal sealed record DeliveringBroker(EmbeddedBroker Node, IRequestProcessor SendBack)
 {
     public string Name => Node.Address.BrokerName;
@@ -19,7 +17,6 @@ internal sealed record DeliveringBroker(EmbeddedBroker Node, IRequestProcessor S
         Node.Consumers.Clients(group).Find(client => client.Connection == connection);
 }
 
-/// <summary>Applies the plan's faults to the answers that pulling consumers get.</summary>
 internal sealed class PullFaults(IDeliveryPlan plan)
 {
     private static readonly TimeSpan QueueDelay = TimeSpan.FromMilliseconds(200);

@@ -49,7 +49,6 @@ internal sealed class Takeovers(IDeliveryPlan plan)
         _ = EndAsync(takeover, brokerName, delivery, isShared);
     }
 
-    /// <summary>A member gets these messages.</summary>
     public void Note(string clientId, string brokerName, List<OutgoingDelivery> deliveries)
     {
         lock (_gate)

@@ -47,14 +47,12 @@ internal sealed class ClusterAccounts
 
     public ConnectionAccount Of(IResource service) => AccountOf(ClusterAccess.ServicePrefix + service.Name);
 
-    /// <summary>Takes the parameters out of the model.</summary>
     public void Remove()
     {
         foreach (var secret in _secrets.Values) _app.Resources.Remove(secret);
     }
 
     /// <summary>Reads the secrets, and derives the rights of each service from its references.</summary>
-    /// <exception cref="RocketMQSettingException">A parameter has a value that can't be a secret.</exception>
     public ClusterAccess Resolve() => new(
         ValueOf(NodesSecret),
         [

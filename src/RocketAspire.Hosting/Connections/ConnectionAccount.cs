@@ -2,7 +2,6 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace RocketAspire.Hosting.Connections;
 
-/// <summary>The account that a resource gets with a connection.</summary>
 internal sealed record ConnectionAccount(ReferenceExpression Name, ReferenceExpression Secret)
 {
     public static ConnectionAccount Of(string name, ParameterResource secret) =>

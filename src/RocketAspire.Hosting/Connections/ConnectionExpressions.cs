@@ -54,7 +54,6 @@ internal static class ConnectionExpressions
         return builder.Build();
     }
 
-    /// <summary>The connection properties of a topic or group.</summary>
     public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
         RocketMQClusterResource cluster, IEnumerable<(string Key, string Value)> keys) =>
         cluster.CombineProperties(keys.Select(static pair => KeyValuePair.Create(pair.Key, ReferenceExpression.Create($"{pair.Value}"))));

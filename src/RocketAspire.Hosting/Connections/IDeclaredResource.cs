@@ -1,6 +1,5 @@
 namespace RocketAspire.Hosting.Connections;
 
-/// <summary>A topic or a consumer group.</summary>
 internal interface IDeclaredResource
 {
     /// <summary>The keys that its connection string has beside the cluster's.</summary>

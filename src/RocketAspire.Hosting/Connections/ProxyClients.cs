@@ -2,7 +2,8 @@ using System.Net.Sockets;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Production.Targets;
 
 namespace RocketAspire.Hosting.Connections;
 
@@ -16,14 +17,11 @@ internal static class ProxyClients
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    // The HTTP/2 client preface with an empty SETTINGS frame. A server answers with its own SETTINGS frame.
-    private static readonly byte[] Greeting = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, 4, 0, 0, 0, 0, 0];
-
     /// <summary>The AppHost starts no proxy for an existing cluster, so it refuses a setting that asks for one.</summary>
     /// <param name="isByCall">Whether <c>WithProxy</c> asks for it. That call may be meant for runs with the AppHost's own nodes.</param>
     public static IEnumerable<string> Problems(ExistingCluster existing, RocketMQSettings settings, bool isByCall)
     {
-        if (settings.Get(ClusterOptions.Proxy) == true && existing.Proxy is null && !isByCall)
+        if (settings.Containers.Proxy && existing.Proxy is null && !isByCall)
             yield return $"--proxy: the AppHost starts no proxy for an existing cluster; {Remedy}, or leave the setting out";
         if (settings.ProxyRemoting == true)
             yield return "--proxy-remoting: an existing cluster has its own proxy; give its remoting address as the name servers";
@@ -47,7 +45,7 @@ internal static class ProxyClients
         {
             await client.ConnectAsync(host, port, cancellationToken).ConfigureAwait(false);
             var stream = client.GetStream();
-            await stream.WriteAsync(Greeting, cancellationToken).ConfigureAwait(false);
+            await stream.WriteAsync(ProxyProbe.Preface, cancellationToken).ConfigureAwait(false);
             return await stream.ReadAsync(new byte[1], cancellationToken).ConfigureAwait(false) == 1;
         }
         catch (Exception e) when (e is SocketException or IOException)
@@ -67,7 +65,7 @@ internal static class ProxyClients
         try
         {
             while (
-                !(notifications.TryGetCurrentState(proxy.Resource.Name, out var state) && HasEnded(state))
+                !(notifications.TryGetCurrentState(proxy.Resource.Name, out var state) && state.Snapshot.HasEnded)
                 && !(proxy.IsAllocated && await AnswersAsync(proxy.Host, proxy.Port, limit.Token).ConfigureAwait(false))
             )
             {
@@ -79,7 +77,4 @@ internal static class ProxyClients
             // The proxy's log gives the reason for the delay.
         }
     }
-
-    private static bool HasEnded(ResourceEvent e) =>
-        e.Snapshot.State?.Text is { } state && KnownResourceStates.TerminalStates.Contains(state);
 }

@@ -9,7 +9,6 @@ namespace RocketAspire.Hosting.Connections;
 /// </summary>
 internal static class ServiceConnections
 {
-    /// <summary>The resources that refer to the cluster, or to one of its topics or groups.</summary>
     public static List<IResourceWithEnvironment> ServicesOf(IDistributedApplicationBuilder app, RocketMQClusterResource cluster) =>
         [.. app.Resources.OfType<IResourceWithEnvironment>().Where(resource => ReferencesOf(resource, cluster).Any())];
 

@@ -10,7 +10,6 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Declarations;
 
-/// <summary>The commands of topics and groups.</summary>
 /// <param name="connect">Returns the cluster's connection with this token.</param>
 internal sealed class DeclarationCommands(Func<CancellationToken, OperationContext> connect, DeclarationDisplay display)
 {

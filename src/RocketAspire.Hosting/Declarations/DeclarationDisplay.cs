@@ -9,7 +9,6 @@ using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Hosting.Declarations;
 
-/// <summary>Shows the figures of topics and groups in the dashboard, with a link to their pages in the console.</summary>
 /// <remarks>While a master is down, the list shows lower bounds and names the broker group, and the properties are unknown.</remarks>
 internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, DeclarationSync sync, IServiceProvider services)
 {
@@ -50,7 +49,7 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Declar
         [
             new("backlog", "backlog", known.BacklogOf(group)),
             new("members", "members", known.MembersOf(group)),
-            new("deadLetters", "dead letters", known.DeadLettersOf(group)),
+            new("deadLetters", "dead letters to resend", known.DeadLettersOf(group)),
         ]),
         _ => throw new ArgumentException("neither a topic nor a group", nameof(child)),
     };

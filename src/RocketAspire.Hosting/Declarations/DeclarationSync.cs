@@ -7,7 +7,7 @@ using RocketAspire.Clusters.Declarations;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Declarations;
 
@@ -40,7 +40,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     // The result for each child on each master. A restarted master is another key.
     private readonly ConcurrentDictionary<(IResource Child, LiveMaster Master), Result> _results = [];
     private readonly Dictionary<LiveMaster, MasterRun> _runs = [];
-    private readonly WakeSignal _wake = new();
+    private readonly WakeSignal _wake = new(TimeProvider.System);
     private readonly DeclaredRoutes _routes = new();
     private readonly TaskCompletionSource _firstPass = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile UnevenTopics? _uneven;

@@ -3,9 +3,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Hosting.Declarations;
 

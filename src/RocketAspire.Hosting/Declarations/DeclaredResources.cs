@@ -8,7 +8,6 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Declarations;
 
-/// <summary>Runs the health checks, figures and commands of a cluster's topics and groups on one connection.</summary>
 internal sealed class DeclaredResources(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
     /// <summary>A change of a topic waits for the disk and the name servers, and in an electing group for a majority.</summary>

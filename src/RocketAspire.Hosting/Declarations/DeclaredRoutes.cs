@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Hosting.Declarations;
 
@@ -29,7 +29,6 @@ internal sealed class DeclaredRoutes
         foreach (var nameServer in _nameServers) _routes.Remove((topic, nameServer));
     }
 
-    /// <summary>Reads the routes of these topics that are not known.</summary>
     public async Task ReadAsync(OperationContext call, IEnumerable<string> topics)
     {
         var unknown = topics.SelectMany(topic => _nameServers.Select(nameServer => (Topic: topic, NameServer: nameServer)))

@@ -6,11 +6,11 @@ using Microsoft.Extensions.Hosting;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Standalone;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Doctor;
 
@@ -18,23 +18,14 @@ namespace RocketAspire.Hosting.Doctor;
 /// Examines the clusters of an AppHost. With <c>--doctor</c> it examines each cluster when that is ready or its time is up, and then
 /// stops the application. Otherwise it examines only a cluster that isn't ready in time, once.
 /// </summary>
-internal sealed class ClusterDoctor
+internal sealed class ClusterDoctor(IServiceProvider services, bool isAsked)
 {
     private const string Readiness = "ready";
 
     private static readonly TimeSpan ControlPlaneLimit = TimeSpan.FromMinutes(2);
 
-    private readonly IServiceProvider _services;
-    private readonly bool _isAsked;
     private readonly TimeProvider _time = TimeProvider.System;
 
-    private ClusterDoctor(IServiceProvider services, bool isAsked)
-    {
-        _services = services;
-        _isAsked = isAsked;
-    }
-
-    /// <summary>Starts the one doctor for all clusters of the AppHost.</summary>
     /// <param name="isAsked">Whether the user wants the examination and nothing else.</param>
     public static void Start(DistributedApplicationModel model, IServiceProvider services, bool isAsked)
     {
@@ -70,9 +61,9 @@ internal sealed class ClusterDoctor
     private async Task RunAsync(IReadOnlyList<RocketMQClusterResource> clusters, CancellationToken stopping)
     {
         var failed = await Task.WhenAll(clusters.Select(c => WatchAsync(c, stopping))).ConfigureAwait(false);
-        if (!_isAsked) return;
-        if (failed.Any(static f => f)) _services.GetRequiredService<ClusterOutcome>().Fail();
-        _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        if (!isAsked) return;
+        if (failed.Any(static f => f)) services.GetRequiredService<ClusterOutcome>().Fail();
+        services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
     }
 
     private async Task<bool> WatchAsync(RocketMQClusterResource cluster, CancellationToken stopping)
@@ -82,20 +73,20 @@ internal sealed class ClusterDoctor
         // A node that wasn't started has told its reason, and the checks would only find what follows from it.
         var isExplained = cluster.Nodes.Any(static node => node.State.Refusal is not null);
         var needsExamination = ready.Severity != DoctorSeverity.Ok && !isExplained;
-        if (!_isAsked && !needsExamination) return false;
+        if (!isAsked && !needsExamination) return false;
         var findings = await Examination
             .RunAsync(ready, token => ExamineAsync(cluster, engine, ready, token), _time, stopping)
             .ConfigureAwait(false);
         // On a busy machine the cluster may have become ready during the examination.
-        if (!_isAsked && ClusterReadiness.Of(cluster).WasReady) return false;
+        if (!isAsked && ClusterReadiness.Of(cluster).WasReady) return false;
         // One write keeps the report together while other threads print.
-        cluster.Notices.Say(string.Join(Environment.NewLine, DoctorReport.Lines(findings, showsOk: _isAsked).Select(l => l.TrimEnd())));
+        cluster.Notices.Say(string.Join(Environment.NewLine, DoctorReport.Lines(findings, showsOk: isAsked).Select(l => l.TrimEnd())));
         return DoctorReport.HasFailed(findings);
     }
 
     private async Task<DoctorFinding> ReadyAsync(RocketMQClusterResource cluster, TimeSpan limit, CancellationToken stopping)
     {
-        var notifications = _services.GetRequiredService<ResourceNotificationService>();
+        var notifications = services.GetRequiredService<ResourceNotificationService>();
         try
         {
             await StartedAsync(cluster, notifications, stopping).ConfigureAwait(false);

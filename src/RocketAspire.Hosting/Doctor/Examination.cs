@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
 
 namespace RocketAspire.Hosting.Doctor;

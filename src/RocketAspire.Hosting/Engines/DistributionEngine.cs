@@ -8,8 +8,6 @@ using RocketAspire.Hosting.Engines.Distribution;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Nodes;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 using RocketAspire.Production.Publishing;
@@ -33,7 +31,6 @@ internal sealed class DistributionEngine : NodeEngine
     private readonly string? _chosenHome;
     private JavaRuntime? _java;
 
-    /// <exception cref="RocketMQSettingException">There is no RocketMQ that could be run.</exception>
     public DistributionEngine(IDistributedApplicationBuilder app, RocketMQSettings settings, string? home)
         : base(app)
     {

@@ -5,15 +5,12 @@ using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Faults;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Engines;
 
-/// <summary>Our own name servers and brokers: processes of the built server, each with its own file.</summary>
 internal sealed class EmbeddedEngine : NodeEngine
 {
     private readonly string? _assembly;
@@ -22,9 +19,7 @@ internal sealed class EmbeddedEngine : NodeEngine
     private RocketMQSettings _settings;
     private IResourceBuilder<ExecutableResource>? _proxy;
 
-    private bool TracesHousekeeping => _settings.Get(ClusterOptions.TraceHousekeeping) == true;
-
-    private bool SendsTelemetry => _settings.Telemetry ?? (_settings.Sample || TracesHousekeeping);
+    private bool SendsTelemetry => _settings.Telemetry ?? (_settings.Sample || _settings.TracesHousekeeping);
 
     private string BindAddress => Placement(0, "").BindAddress ?? "0.0.0.0";
 
@@ -137,15 +132,7 @@ internal sealed class EmbeddedEngine : NodeEngine
             // Each gRPC call allocates kilobytes. A larger first GC generation than the nodes have (16 MiB, in hexadecimal) saves a third
             // of the proxy's time.
             .WithEnvironment("DOTNET_GCgen0size", "1000000")
-            .WithEndpoint("grpc", e =>
-            {
-                // The proxy returns the address that a client used, so Aspire must not put its own proxy in front.
-                e.Port = place.Port;
-                e.TargetPort = place.Port;
-                e.TargetHost = place.Host;
-                e.UriScheme = "http";
-                e.IsProxied = false;
-            })
+            .WithEndpoint("grpc", e => ListenAt(e, "http", place.Port, place.Host))
             // Only clients speak gRPC: in a browser the address leads to an error.
             .WithUrlForEndpoint("grpc", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithIconName("GlobeArrowForward")
@@ -154,7 +141,7 @@ internal sealed class EmbeddedEngine : NodeEngine
             .RefuseWhenTaken(cluster, () => PortCheck.OptionalPortTaken(address, place.Port, "proxy", "proxy for clients of RocketMQ 5"))
             .StartAfter(cluster);
         if (SendsTelemetry) proxy.WithOtlpExporter();
-        if (TracesHousekeeping) proxy.WithEnvironment("ROCKETMQ_TRACE_HOUSEKEEPING", "true");
+        if (_settings.TracesHousekeeping) proxy.WithEnvironment("ROCKETMQ_TRACE_HOUSEKEEPING", "true");
         if (!_settings.Doctor) ProxyAddress.TellWhenReady(App, proxy.Resource, place, cluster.Notices);
         return proxy;
     }

@@ -1,10 +1,10 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.Hosting.Faults;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines;
@@ -17,12 +17,10 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
 
     protected IDistributedApplicationBuilder App => app;
 
-    /// <exception cref="RocketMQSettingException">The engine that the settings name isn't available.</exception>
     public static NodeEngine Create(IDistributedApplicationBuilder app, RocketMQSettings settings) => Create(app, settings, null, null);
 
     /// <summary>Returns this engine when it can follow the settings. Otherwise its resources leave the model, for a new engine.</summary>
     /// <param name="distributionHome">Null: the folder that ROCKETMQ_HOME names.</param>
-    /// <exception cref="RocketMQSettingException">The engine that the settings name isn't available.</exception>
     public NodeEngine For(RocketMQSettings settings, string? distributionHome, RocketMQClusterResource cluster)
     {
         if (TryAdopt(settings, distributionHome)) return this;
@@ -31,7 +29,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         return next;
     }
 
-    /// <summary>Removes the nodes and what runs beside them from the model.</summary>
     public void Leave(RocketMQClusterResource cluster)
     {
         foreach (var resource in _nodes.Values.Select(static node => node.Builder.Resource).Concat(OptionalResources))
@@ -39,7 +36,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         (cluster.Proxy, cluster.ProxyRemoting) = (null, null);
     }
 
-    /// <param name="portOffset">Added to each port.</param>
     /// <param name="dataPath">The folder in which each node has a subfolder.</param>
     public abstract Placement Placement(int portOffset, string dataPath);
 
@@ -59,7 +55,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         Task.CompletedTask;
 
     /// <summary>Replaces the store of a broker with a copy of another broker's. Neither may run.</summary>
-    /// <exception cref="IOException">The store can't be copied.</exception>
     public virtual Task ReplaceStoreAsync(BrokerNode broker, BrokerNode source) =>
         Task.Run(() => SparseStoreCopy.Replace(broker.StoreDirectory, source.StoreDirectory));
 
@@ -129,7 +124,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Gives the cluster's proxy a remoting port; null when this engine has no such proxy.</summary>
     public virtual EndpointReference? OpenProxyRemoting(ProxyPlace place, int port) => null;
 
-    /// <summary>What <see cref="AddOptionalResources"/> has added.</summary>
     protected virtual IEnumerable<IResource> OptionalResources => [];
 
     /// <summary>Takes changed settings; false when they need other resources.</summary>
@@ -162,6 +156,14 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         foreach (var argument in more) arguments.Add(argument);
     }
 
+    /// <summary>Nodes and proxies tell clients their own addresses, so Aspire must not put a port in front of them.</summary>
+    /// <param name="host">Null keeps the endpoint's.</param>
+    public static void ListenAt(EndpointAnnotation endpoint, string scheme, int? port, string? host = null)
+    {
+        (endpoint.Port, endpoint.TargetPort, endpoint.UriScheme, endpoint.IsProxied) = (port, port, scheme, false);
+        if (host is not null) endpoint.TargetHost = host;
+    }
+
     private static NodeEngine Create(IDistributedApplicationBuilder app, RocketMQSettings settings, string? home, NodeEngine? previous) =>
         settings.Engine switch
         {
@@ -182,12 +184,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         if (node is null) node = _nodes[plan.Name] = new Node(this, name, plan);
         else if (!app.Resources.Contains(node.Builder.Resource)) app.AddResource(node.Builder.Resource);
         node.Plan = plan;
-        node.Builder.WithEndpoint(IRocketMQNode.EndpointName, e =>
-        {
-            // Each broker advertises one address, so Aspire must not put a port in front of it.
-            (e.Port, e.TargetPort, e.UriScheme, e.IsProxied) = (plan.Port, plan.Port, "tcp", false);
-            if (ListensOnItsAddress) e.TargetHost = plan.Host;
-        });
+        node.Builder.WithEndpoint(IRocketMQNode.EndpointName, e => ListenAt(e, "tcp", plan.Port, ListensOnItsAddress ? plan.Host : null));
         if (node.Builder.Resource is RocketMQContainerResource container) container.Identity = plan.Identity;
         if (node.Builder.Resource is RocketMQProcessResource process)
         {

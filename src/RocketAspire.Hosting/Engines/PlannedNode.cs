@@ -1,9 +1,8 @@
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Engines;
 
-/// <summary>What the plan says about one name server or broker.</summary>
 /// <param name="Name">Its name in the plan and its folder; its resource may have the cluster's name in front.</param>
 /// <param name="Broker">Null for a name server.</param>
 internal sealed record PlannedNode(string Name, string Host, int Port, string ConfigFile, RocketMQNodeIdentity Identity, BrokerNode? Broker)

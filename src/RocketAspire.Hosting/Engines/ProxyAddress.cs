@@ -1,7 +1,7 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Engines;
 

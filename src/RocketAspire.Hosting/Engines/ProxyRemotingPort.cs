@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Engines;
 
@@ -20,20 +20,10 @@ internal static class ProxyRemotingPort
     public const int Usual = 8080;
 
     /// <summary>Adds the endpoint or changes its port.</summary>
-    /// <param name="proxy">The proxy's resource.</param>
     /// <param name="place">The address of its gRPC port.</param>
-    /// <param name="port">The port that is asked for.</param>
     public static EndpointReference Add(IResourceBuilder<ExecutableResource> proxy, ProxyPlace place, int port) =>
         proxy
-            .WithEndpoint(EndpointName, e =>
-            {
-                // Routes name the proxy's own port, so Aspire must not put a port in front of it.
-                e.Port = port;
-                e.TargetPort = port;
-                e.TargetHost = place.Host;
-                e.UriScheme = "tcp";
-                e.IsProxied = false;
-            })
+            .WithEndpoint(EndpointName, e => NodeEngine.ListenAt(e, "tcp", port, place.Host))
             .WithUrlForEndpoint(EndpointName, static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .GetEndpoint(EndpointName);
 

@@ -4,7 +4,6 @@ using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Nodes;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
@@ -66,8 +65,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
 
         cluster.Resource.ConsoleUrl = _console is null ? null : Link;
         if (_console is null) return;
-        app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e =>
-            (e.Port, e.TargetPort, e.TargetHost, e.UriScheme, e.IsProxied) = (OwnPort, OwnPort, Loopback, "http", false));
+        app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e => NodeEngine.ListenAt(e, "http", OwnPort, Loopback));
     }
 
     private int PortBesideDashboard()
@@ -143,7 +141,6 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
         return string.Join(';', nodes);
     }
 
-    /// <summary>Whether its port is free, with this offset.</summary>
     public static bool IsFree(RocketMQSettings settings, int portOffset) => !settings.Console || Taken(Port + portOffset) is null;
 
     private static string? Taken(int port) => PortCheck.OptionalPortTaken(Loopback, port, "console", "web console");

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -41,8 +41,9 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
 
     private static readonly CommandArgument<double> MessagePercent = CommandArguments.Percent("Percent", 20);
 
-    /// <summary>Runs a command with these arguments, and returns one sentence about the result.</summary>
     private delegate Task<string> Fault(NodeFaults faults, InteractionInputCollection arguments, CancellationToken cancellationToken);
+
+    private delegate Task PeerFault(double percent, string peer, CancellationToken cancellationToken);
 
     private string Name => node.Name;
 
@@ -59,10 +60,6 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
             from,
             Direction
         );
-        yield return Replaced("isolate-in", "isolate", IsolateAsync, (Direction, "in"));
-        yield return Replaced("isolate-out", "isolate", IsolateAsync, (Direction, "out"));
-        foreach (var single in others.Select(static o => o.Node).Append(NodeFaults.NameServers))
-            yield return Replaced($"isolate-from-{single}", "isolate", IsolateAsync, (from, single));
 
         async Task<string> IsolateAsync(NodeFaults faults, InteractionInputCollection arguments, CancellationToken cancellationToken)
         {
@@ -93,44 +90,29 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
             NetworkDelay,
             to
         );
-        yield return Replaced("delay-peers", "slow-network", DelayAsync);
-        yield return Command(
-            "drop-peers",
-            "Drop",
-            "Loses a part of what the node sends to other nodes.",
-            async (faults, arguments, cancellationToken) =>
-            {
-                var (percent, peers) = (Percent.Of(arguments), to.Of(arguments));
-                foreach (var peer in peers.Names) await faults.DropAsync(percent, peer, cancellationToken).ConfigureAwait(false);
-                return FormattableString.Invariant($"{percent} % of what {Name} sends to {peers.Text} is lost until 'heal'.");
-            },
-            Percent,
-            to
-        );
-        yield return Command(
-            "duplicate-peers",
-            "Duplicate",
-            "Sends a part of what the node sends to other nodes twice.",
-            async (faults, arguments, cancellationToken) =>
-            {
-                var (percent, peers) = (Percent.Of(arguments), to.Of(arguments));
-                foreach (var peer in peers.Names) await faults.DuplicateAsync(percent, peer, cancellationToken).ConfigureAwait(false);
-                return FormattableString.Invariant($"{percent} % of what {Name} sends to {peers.Text} arrives twice until 'heal'.");
-            },
-            Percent,
-            to
-        );
+        yield return Share("drop-peers", "Drop", "Loses a part of what the node sends to other nodes.", "is lost",
+            static faults => faults.DropAsync);
+        yield return Share("duplicate-peers", "Duplicate", "Sends a part of what the node sends to other nodes twice.", "arrives twice",
+            static faults => faults.DuplicateAsync);
         yield return Command("heal", "Heal", "The network between nodes is as it should be again.", async (faults, _, cancellationToken) =>
         {
             await faults.HealAsync(cancellationToken).ConfigureAwait(false);
             return $"The network of {Name} works again.";
         });
 
+        NodeCommand Share(string name, string display, string description, string effect, Func<NodeFaults, PeerFault> faultOf) =>
+            Command(name, display, description, async (faults, arguments, cancellationToken) =>
+            {
+                var (percent, peers) = (Percent.Of(arguments), to.Of(arguments));
+                foreach (var peer in peers.Names) await faultOf(faults)(percent, peer, cancellationToken).ConfigureAwait(false);
+                return FormattableString.Invariant($"{percent} % of what {Name} sends to {peers.Text} {effect} until 'heal'.");
+            }, Percent, to);
+
         async Task<string> DelayAsync(NodeFaults faults, InteractionInputCollection arguments, CancellationToken cancellationToken)
         {
             var (by, peers) = (NetworkDelay.Of(arguments), to.Of(arguments));
             foreach (var peer in peers.Names) await faults.DelayAsync(by, peer, cancellationToken).ConfigureAwait(false);
-            return $"What {Name} sends to {peers.Text} arrives {CommandArguments.Format(by)} later until 'heal'.";
+            return $"What {Name} sends to {peers.Text} arrives {Durations.Format(by)} later until 'heal'.";
         }
     }
 
@@ -140,7 +122,7 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
         {
             var by = FlushDelay.Of(arguments);
             await faults.SlowDiskAsync(by, cancellationToken).ConfigureAwait(false);
-            return $"Each flush of {Name} takes {CommandArguments.Format(by)} longer until 'heal-disk'.";
+            return $"Each flush of {Name} takes {Durations.Format(by)} longer until 'heal-disk'.";
         }, FlushDelay);
         yield return Command("full-disk", "Full disk", "Nothing more can be written.", async (faults, _, cancellationToken) =>
         {
@@ -186,7 +168,7 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
             {
                 var by = WrongBy.Of(arguments);
                 await faults.ShiftClockAsync(sign * by, cancellationToken).ConfigureAwait(false);
-                return $"The clock of {Name} is {CommandArguments.Format(by)} {where} until 'clock-right'.";
+                return $"The clock of {Name} is {Durations.Format(by)} {where} until 'clock-right'.";
             }, WrongBy);
     }
 
@@ -231,15 +213,6 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
         };
     }
 
-    /// <summary>A released command name without arguments, which still works.</summary>
-    private NodeCommand Replaced(string name, string by, Fault fault, params (ICommandArgument Argument, string Value)[] given)
-    {
-        var arguments = new InteractionInputCollection([.. given.Select(static g => g.Argument.With(g.Value))]);
-        var same = string.Concat(given.Select(static g => $" --{g.Argument.Input.Name} {g.Value}"));
-        var command = Command(name, name, $"The same as {by}{same}.", (faults, _, cancellation) => fault(faults, arguments, cancellation));
-        return command with { Visibility = ResourceCommandVisibility.None };
-    }
-
     private async Task<CommandOutcome> RunAsync(Fault fault, InteractionInputCollection arguments, CancellationToken cancellationToken)
     {
         var faults = node.Faults ?? throw new InvalidOperationException($"{Name} has no fault control");
@@ -274,7 +247,6 @@ internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(str
     }
 }
 
-/// <summary>The peers that a network fault affects.</summary>
 /// <param name="Text">Their description in a message.</param>
 /// <param name="Names">Their names in fault control.</param>
 internal readonly record struct Peers(string Text, params string[] Names);

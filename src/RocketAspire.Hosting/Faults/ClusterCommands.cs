@@ -5,7 +5,6 @@ using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Faults;
 
-/// <summary>The commands of a whole cluster.</summary>
 internal static class ClusterCommands
 {
     /// <summary>Call it at the start, when the broker groups are known.</summary>

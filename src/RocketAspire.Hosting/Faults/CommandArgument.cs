@@ -1,9 +1,9 @@
 using System.Globalization;
 using Aspire.Hosting;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Faults;
 
-/// <summary>One argument of a node's command.</summary>
 internal interface ICommandArgument
 {
     /// <summary>Describes the input to Aspire, with the default as its value.</summary>
@@ -11,9 +11,6 @@ internal interface ICommandArgument
 
     /// <summary>Null when the value can be used; otherwise what is wrong and what is allowed.</summary>
     string? Check(string? value);
-
-    /// <summary>The argument as a caller gives it.</summary>
-    InteractionInput With(string value) => new() { Name = Input.Name, InputType = Input.InputType, Value = value };
 }
 
 /// <summary>
@@ -38,26 +35,15 @@ internal sealed class CommandArgument<T>(InteractionInput input, Func<string, T?
     private T? Read(string? value) => read(string.IsNullOrWhiteSpace(value) ? input.Value! : value.Trim());
 }
 
-/// <summary>The kinds of arguments that nodes' commands have.</summary>
 internal static class CommandArguments
 {
-    // From the longest to the shortest. RocketMQ writes its delay levels in the same way.
-    private static readonly (string Name, TimeSpan Length)[] Units =
-    [
-        ("d", TimeSpan.FromDays(1)),
-        ("h", TimeSpan.FromHours(1)),
-        ("m", TimeSpan.FromMinutes(1)),
-        ("s", TimeSpan.FromSeconds(1)),
-        ("ms", TimeSpan.FromMilliseconds(1)),
-    ];
-
     public static CommandArgument<TimeSpan> Duration(string name, string label, TimeSpan standard, TimeSpan most) =>
         Text<TimeSpan>(
             name,
             label,
-            Format(standard),
-            text => ReadDuration(text) is { } given && given >= TimeSpan.FromMilliseconds(1) && given <= most ? given : null,
-            $"1ms to {Format(most)}, with the unit ms, s, m, h or d"
+            Durations.Format(standard),
+            text => Durations.TryParse(text) is { } given && given >= TimeSpan.FromMilliseconds(1) && given <= most ? given : null,
+            $"1ms to {Durations.Format(most)}, with the unit ms, s, m, h or d"
         );
 
     public static CommandArgument<double> Percent(string label, double standard) =>
@@ -98,13 +84,6 @@ internal static class CommandArguments
             string.Join(", ", choices.Select(static c => c.Key))
         );
 
-    /// <summary>In the largest unit of which it is a multiple: <c>200ms</c>, <c>90s</c>, <c>1h</c>.</summary>
-    public static string Format(TimeSpan duration)
-    {
-        var unit = Units.FirstOrDefault(u => duration.Ticks % u.Length.Ticks == 0, Units[^1]);
-        return string.Create(CultureInfo.InvariantCulture, $"{duration / unit.Length}{unit.Name}");
-    }
-
     private static CommandArgument<T> Text<T>(string name, string label, string standard, Func<string, T?> read, string allowed)
         where T : struct
     {
@@ -117,21 +96,5 @@ internal static class CommandArguments
             Value = standard,
         };
         return new(input, read, allowed);
-    }
-
-    private static TimeSpan? ReadDuration(string text)
-    {
-        var digits = text.TrimEnd('d', 'h', 'm', 's');
-        var unit = Units.FirstOrDefault(u => u.Name == text[digits.Length..]);
-        return unit.Name is not null
-            && double.TryParse(
-                digits,
-                NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            && number <= TimeSpan.MaxValue / unit.Length / 2
-            ? number * unit.Length
-            : null;
     }
 }

@@ -9,7 +9,6 @@ using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting.Faults;
 
-/// <summary>What a command did to its node.</summary>
 /// <param name="Done">One sentence for people.</param>
 /// <param name="Details">The result for programs, in JSON.</param>
 internal sealed record CommandOutcome(string Done, params IEnumerable<KeyValuePair<string, JsonNode?>> Details)
@@ -21,7 +20,6 @@ internal sealed record CommandOutcome(string Done, params IEnumerable<KeyValuePa
     public IReadOnlyList<string>? Table { get; init; }
 }
 
-/// <summary>A command of a node, a cluster, a topic or a group, on any engine.</summary>
 /// <param name="Name">The name that tools and tests use.</param>
 /// <param name="Display">The label of its button.</param>
 /// <param name="Run">

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
+using RocketAspire.Production.Publishing.Hosts;
 
 namespace RocketAspire.Hosting.Lifetime;
 
@@ -73,7 +74,6 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
     }
 
     /// <summary>Names a temporary folder. It is made when the application starts and removed when it ends.</summary>
-    /// <returns>Its path.</returns>
     public string AddFolder(string prefix)
     {
         var path = ScratchFolder.NewPath(prefix);
@@ -82,7 +82,6 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         return path;
     }
 
-    /// <summary>Forgets a folder that is not needed any more.</summary>
     public void RemoveFolder(string path)
     {
         lock (_gate) _folders.Remove(path);
@@ -96,7 +95,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
     }
 
     /// <summary>Runs a program when the nodes have ended, after an AppHost that was killed.</summary>
-    public void AddCommand(params IEnumerable<string> words) => Tell("command " + string.Join(' ', words.Select(Quote)));
+    public void AddCommand(params IEnumerable<string> words) => Tell("command " + string.Join(' ', words.Select(Shell.Quote)));
 
     Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -171,8 +170,6 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
 
     private static bool AnyRuns(IEnumerable<StartedProcess> processes) => processes.Any(static p => p.IsRunning);
 
-    private static string Quote(string word) => $"'{word.Replace("'", """'\''""", StringComparison.Ordinal)}'";
-
     private bool TryRemove(string folder)
     {
         for (var since = Stopwatch.GetTimestamp(); ;)
@@ -198,8 +195,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         if (SystemProcesses.Current.HasShell)
         {
             AppDomain.CurrentDomain.ProcessExit += EndWithProcess;
-            using var script = new StreamReader(typeof(Caretaker).Assembly.GetManifestResourceStream(Script)!);
-            var text = script.ReadToEnd().ReplaceLineEndings("\n");
+            var text = HostScripts.Read(Script, typeof(Caretaker).Assembly);
             var start = new ProcessStartInfo("sh", ["-c", text]) { RedirectStandardInput = true, WorkingDirectory = "/" };
             _shell = Process.Start(start);
         }
@@ -247,7 +243,6 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         }
     }
 
-    /// <summary>Whether the resource is a part of one of the clusters.</summary>
     public static bool IsOfCluster(IResource resource) =>
         resource.Annotations.OfType<ResourceRelationshipAnnotation>()
             .Any(static r => r is { Type: "Parent", Resource: RocketMQClusterResource });

@@ -62,7 +62,6 @@ internal sealed class ClusterLife(RocketMQClusterResource cluster, IServiceProvi
     }
 
     /// <summary>Returns when the cluster may start.</summary>
-    /// <exception cref="RocketMQSettingException">A wait or a handler has failed the cluster's start.</exception>
     public async Task AdmitAsync(IRocketMQNode node, CancellationToken cancellationToken)
     {
         try

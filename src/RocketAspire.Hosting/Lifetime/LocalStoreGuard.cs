@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
@@ -12,7 +12,6 @@ internal static class LocalStoreGuard
     private const int OffsetDigits = 20;
 
     /// <param name="recoversItself">Whether an empty master takes the log of its slave.</param>
-    /// <exception cref="RocketMQSettingException">The broker must not start on its store.</exception>
     public static void Check(BrokerNode broker, ClusterTopology topology, bool recoversItself)
     {
         var marker = Path.Combine(broker.StoreDirectory, StartGuard.PartialMarker);

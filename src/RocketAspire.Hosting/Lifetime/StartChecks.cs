@@ -2,7 +2,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
@@ -29,7 +28,6 @@ internal sealed class StartChecks(RocketMQClusterResource cluster) : IDisposable
     }
 
     /// <summary>Checks all nodes before any starts. Only an AppHost that exists for its clusters does that.</summary>
-    /// <exception cref="RocketMQSettingException">The cluster can't start.</exception>
     public async Task CheckAllAsync(HostKind kind, CancellationToken cancellationToken)
     {
         try
@@ -46,7 +44,6 @@ internal sealed class StartChecks(RocketMQClusterResource cluster) : IDisposable
         }
     }
 
-    /// <exception cref="RocketMQSettingException">The node must not start.</exception>
     public void Check(IRocketMQNode node)
     {
         if (!_plan.Engine.HoldsPorts) ThrowIfTaken(PortCheck.FirstTaken(cluster.Topology!, _plan.BindAddress, node.Address));
@@ -56,7 +53,6 @@ internal sealed class StartChecks(RocketMQClusterResource cluster) : IDisposable
     }
 
     /// <summary>Locks the data folder and writes the settings files, once. After a failure, the next node tries again.</summary>
-    /// <exception cref="RocketMQSettingException">The cluster can't start.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         if (_plan.Problem is { } problem) throw problem;

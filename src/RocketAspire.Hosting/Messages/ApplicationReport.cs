@@ -1,5 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Workarounds;
 
@@ -34,8 +35,7 @@ internal static class ApplicationReport
     /// <summary>Whether the resource is a process or container that is no part of a cluster.</summary>
     public static bool IsProgram(IResource resource) =>
         resource is (ProjectResource or ExecutableResource or ContainerResource) and not IRocketMQNode
-        && !resource.Annotations.OfType<ResourceRelationshipAnnotation>()
-            .Any(static relation => relation is { Type: "Parent", Resource: RocketMQClusterResource });
+        && !Caretaker.IsOfCluster(resource);
 
     private static async Task<string> DescribeAsync(IResource program, IServiceProvider services, string when, IgnoredErrors? ignored)
     {

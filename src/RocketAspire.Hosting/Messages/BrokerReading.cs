@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;

@@ -53,7 +53,6 @@ internal sealed class ClusterWaits : IAsyncDisposable
     public Task UntilWritableAsync(string group, CancellationToken cancellationToken) => _waiter.UntilAsync(
         $"{group} to accept messages", token => WhyUnwritableAsync(group, token), static () => [], null, cancellationToken);
 
-    /// <exception cref="InvalidOperationException">The group is unknown, a broker group can't be read, or a letter is refused.</exception>
     public async Task<int> ResendDeadLettersAsync(string group, bool toTopic, CancellationToken cancellationToken)
     {
         var topic = TopicNames.Dlq(group);

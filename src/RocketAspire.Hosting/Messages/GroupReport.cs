@@ -1,6 +1,6 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Messages;

@@ -1,6 +1,5 @@
 namespace RocketAspire.Hosting.Nodes;
 
-/// <summary>The injected faults of an embedded broker.</summary>
 /// <param name="Text">One clause for each fault, with the command that ends it; null when there is no fault.</param>
 internal sealed record FaultsInForce(string? Text)
 {

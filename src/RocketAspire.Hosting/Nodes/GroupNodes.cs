@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Nodes;
 
-/// <summary>The nodes of one broker group, and how many of them the group needs.</summary>
 /// <param name="name">The group's <c>brokerName</c>. A group that the cluster lacks has no nodes.</param>
 internal sealed class GroupNodes(RocketMQClusterResource cluster, string name)
 {

@@ -1,8 +1,7 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Nodes;
 
-/// <summary>The properties of a node that aren't a part of the public <see cref="IRocketMQNode"/>.</summary>
 internal static class NodeProperties
 {
     extension(IRocketMQNode node)

@@ -1,13 +1,11 @@
 namespace RocketAspire.Hosting.Nodes;
 
-/// <summary>What Aspire reports about a node's process or container.</summary>
 /// <param name="IsPaused">Whether the control plane sees a paused container; null when the report doesn't tell.</param>
 internal readonly record struct NodeReport(NodePhase Phase, NodeRun Run = default, int? ExitCode = null, bool? IsPaused = null);
 
 /// <summary>Identifies one start of a node: a process by its id, and a container by its start time. Faults end with their run.</summary>
 internal readonly record struct NodeRun(int? ProcessId, DateTime? StartedAt);
 
-/// <summary>Aspire's states of a resource.</summary>
 internal enum NodePhase
 {
     Unreported,
@@ -42,7 +40,6 @@ internal static class NodePhases
     }
 }
 
-/// <summary>The exit codes of processes that a signal has ended.</summary>
 internal static class SignalCodes
 {
     /// <summary>Shells report an end by a signal as this number plus the signal's.</summary>

@@ -1,6 +1,6 @@
 using System.Globalization;
 using RocketAspire.Clusters.Readiness;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Nodes;
 
@@ -18,7 +18,6 @@ internal sealed record NodeState
     /// <summary>The phase that Aspire has reported last.</summary>
     public NodePhase Phase { get; init; }
 
-    /// <summary>The current or last process or container.</summary>
     public NodeRun Run { get; init; }
 
     public int? ExitCode { get; init; }
@@ -130,7 +129,6 @@ internal sealed record NodeState
     }
 }
 
-/// <summary>Who has frozen a node's processes.</summary>
 internal enum NodePause
 {
     None,
@@ -141,7 +139,6 @@ internal enum NodePause
     FromOutside,
 }
 
-/// <summary>The result of a node's last probe.</summary>
 /// <param name="OwnProblem">What is wrong with the node itself. A name server that misses a broker is well.</param>
 /// <param name="ClusterProblem">What the cluster lacks at this node, which includes the node's own problem.</param>
 internal sealed record ProbeStatus(string? OwnProblem, string? ClusterProblem)
@@ -152,7 +149,6 @@ internal sealed record ProbeStatus(string? OwnProblem, string? ClusterProblem)
 
     public bool Answers { get; init; }
 
-    /// <summary>Whether the node is the elected leader of its group.</summary>
     public bool Leads { get; init; }
 
     /// <summary>Whether the node has been well since it started or returned.</summary>

@@ -2,7 +2,6 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>Finds the kind of environment that Aspire publishes the application to.</summary>
 internal static class ApplicationEnvironment
 {
     /// <returns>Null when the AppHost names no environment, several kinds, or one that can't run a cluster.</returns>

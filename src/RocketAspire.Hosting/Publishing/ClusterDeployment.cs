@@ -7,7 +7,6 @@ using RocketAspire.Production.Deploying;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>Deploys a cluster: it checks the target, writes the folder, and starts the nodes.</summary>
 internal sealed class ClusterDeployment(
     IResourceBuilder<RocketMQClusterResource> cluster, PublishPlan plan, DeployTarget target, FolderWriter folder)
 {

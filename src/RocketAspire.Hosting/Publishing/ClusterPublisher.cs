@@ -8,7 +8,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>Turns the plan and the choices of an AppHost's cluster into a publish.</summary>
 internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource> cluster, ClusterBuilder builder)
 {
     private readonly IDistributedApplicationBuilder _app = cluster.ApplicationBuilder;
@@ -29,7 +28,6 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
     public static ClusterPublisher Of(IResourceBuilder<RocketMQClusterResource> cluster) => ClusterBuilder.Of(cluster).Publisher;
 
     /// <summary>The output folder as the user gave it; null when the cluster is to run.</summary>
-    /// <exception cref="RocketMQSettingException">The settings are wrong, or the cluster isn't to be published.</exception>
     public string? OutputPath()
     {
         if (builder.Runs || _app.ExecutionContext.IsPublishMode) return null;
@@ -39,7 +37,6 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
     }
 
     /// <summary>What <c>--publish</c> writes into the folder.</summary>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public PublishedCluster ToPublish(FormerFolder folder)
     {
         var request = Switch!.With(Choices.Over(builder.Settings)).Beside(builder.HasOwnPorts ? 0 : Number);
@@ -48,7 +45,6 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
 
     /// <summary>What is to be published with the application.</summary>
     /// <param name="environment">Where the application is to run; null when no cluster can run there.</param>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public PublishRequest BesideApplication(PublishTarget? environment)
     {
         builder.DemandSoundSettings();
@@ -85,7 +81,6 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
         _generatedSecrets ??= KeptSecrets.Apply(cluster.Resource, _app.Configuration, folder.EditedSecrets, cache);
 
     /// <param name="request">With its folder.</param>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public PublishedCluster Publish(PublishRequest request)
     {
         ThrowIfVolumesAreShared(request.Target);
@@ -116,19 +111,20 @@ internal sealed class ClusterPublisher(IResourceBuilder<RocketMQClusterResource>
     private void ThrowIfVolumesAreShared(PublishTarget target)
     {
         if (target == PublishTarget.Hosts) return;
-        var (option, key) = target == PublishTarget.Compose
-            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
-            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
-        if (builder.Settings.Get(option) is not { } project) return;
+        var option = target == PublishTarget.Compose ? ClusterOptions.ComposeProject : ClusterOptions.KubernetesNamespace;
+        if (Given(builder.Settings) is not { } project) return;
         var users = Clusters.Count(one => ProjectOf(one) == project);
         if (users <= 1) return;
         throw new RocketMQSettingException(
-            $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
+            $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{option.Key} for each");
 
         string? ProjectOf(RocketMQClusterResource one)
         {
             var usual = target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null;
-            return ClusterBuilder.Of(one).Settings.Get(option) ?? usual;
+            return Given(ClusterBuilder.Of(one).Settings) ?? usual;
         }
+
+        string? Given(RocketMQSettings settings) =>
+            target == PublishTarget.Compose ? settings.ComposeProject : settings.KubernetesNamespace;
     }
 }

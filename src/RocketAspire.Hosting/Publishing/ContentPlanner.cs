@@ -20,7 +20,6 @@ internal sealed class ContentPlanner(
     private readonly DeployedApplication _application = DeployContext.ApplicationOf(cluster.ApplicationBuilder);
 
     /// <returns>The cluster, and the value of <see cref="PublishPlan.WritesLate"/>.</returns>
-    /// <exception cref="RocketMQSettingException">The cluster can't be published.</exception>
     public async Task<(DeployedCluster Cluster, bool WritesLate)> PlanAsync(PublishRequest request, EnvironmentFolder place)
     {
         request = _publisher.ChooseAccounts(request);
@@ -38,7 +37,7 @@ internal sealed class ContentPlanner(
             UnknownSecrets = unknownSecrets,
             StartsOver = startsOver,
         };
-        var replacesDeployedSecret = IsRedeployment(state) && ChangesSecret(content, place.Folder);
+        var replacesDeployedSecret = IsRedeployment(state) && content.Secrets.Any(place.Folder.HasOther);
         return (deployed, startsOver || replacesDeployedSecret);
     }
 
@@ -55,17 +54,6 @@ internal sealed class ContentPlanner(
             // A publish needs no target.
             return null;
         }
-    }
-
-    private static bool ChangesSecret(PublishedCluster content, FormerFolder folder)
-    {
-        foreach (var (name, value) in content.Secrets)
-        {
-            var former = folder.Secrets.GetValueOrDefault(name, value);
-            if (former != value) return true;
-        }
-
-        return false;
     }
 
     /// <summary>

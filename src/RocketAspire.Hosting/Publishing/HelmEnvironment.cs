@@ -16,7 +16,6 @@ internal static class HelmEnvironment
         && environments.DistinctBy(static one => PropertyOf(one, KubeConfig)).Count() == 1;
 
     /// <returns>Null when Helm uses kubectl's current context.</returns>
-    /// <exception cref="RocketMQSettingException">This version of Aspire doesn't tell it.</exception>
     public static string? KubeConfigOf(IResource environment)
     {
         var type = environment.GetType();
@@ -26,12 +25,10 @@ internal static class HelmEnvironment
     }
 
     /// <summary>The namespace into which Helm installs the application.</summary>
-    /// <exception cref="RocketMQSettingException">This version of Aspire doesn't tell it.</exception>
     public static async Task<string> NamespaceOfAsync(IResource environment, CancellationToken token) =>
         await AnnotatedAsync(environment, "KubernetesNamespaceAnnotation", "Namespace", token).ConfigureAwait(false) ?? "default";
 
     /// <returns>Null when Aspire names the release after its environment, such as <c>production</c>.</returns>
-    /// <exception cref="RocketMQSettingException">This version of Aspire doesn't tell it.</exception>
     public static Task<string?> ReleaseOfAsync(IResource environment, CancellationToken token) =>
         AnnotatedAsync(environment, "HelmReleaseNameAnnotation", "ReleaseName", token);
 

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Engines;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
@@ -24,7 +24,6 @@ internal sealed class PublishChoices
     /// <summary>Whether <c>aspire deploy</c> leaves the cluster to the user.</summary>
     public bool IsDeploymentOff { get; set; }
 
-    /// <exception cref="RocketMQSettingException">A value is not allowed.</exception>
     public void Add(string call, params IEnumerable<(ClusterOption Option, string? Value)> options)
     {
         List<GivenSetting> given =
@@ -33,7 +32,6 @@ internal sealed class PublishChoices
         _chosen.AddRange(given);
     }
 
-    /// <exception cref="RocketMQSettingException">A host is not allowed.</exception>
     public void SetTarget(PublishTarget target, string[] hosts)
     {
         _chosen.RemoveAll(static one => one.Shown == TargetCall);

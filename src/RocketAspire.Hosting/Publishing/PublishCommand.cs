@@ -9,7 +9,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>What <c>--publish</c> does instead of a run.</summary>
 internal static class PublishCommand
 {
     /// <summary>Writes the clusters down as soon as the AppHost would start, and ends it there.</summary>
@@ -36,7 +35,6 @@ internal static class PublishCommand
         return cluster;
     }
 
-    /// <param name="builder">The AppHost with its clusters.</param>
     /// <param name="resolve">Makes the user's path a full one.</param>
     /// <param name="output">Receives what was written and what comes next.</param>
     /// <returns>False when no setting asks for it.</returns>

@@ -13,7 +13,6 @@ internal sealed record PublishPlan(PipelineRun Run)
     /// <summary>Null when nothing is published: the cluster is excluded, exists already, or has a problem.</summary>
     public PublishedCluster? Content { get; init; }
 
-    /// <summary>Why the cluster can't be published.</summary>
     public RocketMQSettingException? Problem { get; init; }
 
     /// <summary>The content, if the services can reach its addresses.</summary>
@@ -28,7 +27,6 @@ internal sealed record PublishPlan(PipelineRun Run)
     /// </summary>
     public bool WritesLate { get; init; }
 
-    /// <summary>What the user must know of the choice of the folder.</summary>
     public IReadOnlyList<string> FolderWarnings { get; init; } = [];
 
     /// <summary>What a deployment says when the services use a cluster that it can't start.</summary>

@@ -16,7 +16,6 @@ internal static class PublishedConnection
     private const string Suffix = "-name-servers";
     private const string Description = "Name servers of the RocketMQ cluster that the application runs on: ip:port;ip:port.";
 
-    /// <returns>The parameter.</returns>
     public static ParameterResource Add(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         var app = cluster.ApplicationBuilder;

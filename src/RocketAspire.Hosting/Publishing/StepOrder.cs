@@ -6,61 +6,73 @@ using Aspire.Hosting.Pipelines;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>Puts a cluster's steps between those of the application's environments.</summary>
 /// <remarks>A failed build must leave the running services their secrets and rights.</remarks>
 internal sealed class StepOrder(PipelineConfigurationContext context)
 {
-    /// <summary>The steps that replace the services.</summary>
-    private List<PipelineStep> OfServices => OfEnvironments(WellKnownPipelineSteps.Deploy);
+    private List<PipelineStep> ServiceSteps => EnvironmentStepsOf(WellKnownPipelineSteps.Deploy);
 
-    public void AfterPublishedServices(string step) => After(step, OfEnvironments(WellKnownPipelineSteps.Publish));
+    public void AfterPublishedServices(string step) => RunAfter(step, EnvironmentStepsOf(WellKnownPipelineSteps.Publish));
 
     public void BeforeServices(string step)
     {
-        foreach (var services in OfServices) services.DependsOn(step);
+        foreach (var services in ServiceSteps) services.DependsOn(step);
     }
 
-    public void AfterServices(string step) => After(step, OfServices);
+    public void AfterServices(string step) => RunAfter(step, ServiceSteps);
 
     /// <summary>The step waits for all that the services wait for, and for each image that the deployment builds or pushes.</summary>
     public void AfterPreparations(string step)
     {
-        string[] tags = [WellKnownPipelineTags.BuildCompute, WellKnownPipelineTags.PushContainerImage];
-        var images = Before(Find(WellKnownPipelineSteps.Deploy)).Where(one => one.Tags.Intersect(tags).Any());
-        After(step, [.. OfServices.SelectMany(Before).Union(images).Where(static one => one.Resource is not RocketMQClusterResource)]);
+        var preparations = new HashSet<PipelineStep>();
+        foreach (var services in ServiceSteps) preparations.UnionWith(PrerequisitesOf(services));
+        var deployment = PrerequisitesOf(Find(WellKnownPipelineSteps.Deploy));
+        preparations.UnionWith(deployment.Where(BuildsOrPushesImage));
+        preparations.RemoveWhere(static one => one.Resource is RocketMQClusterResource);
+        RunAfter(step, preparations);
     }
 
-    /// <summary>Whether a run of the first step includes the second.</summary>
-    public bool Includes(string asked, string step) =>
-        asked == step || context.Steps.Any(one => one.Name == asked && Before(one).Contains(Find(step)));
+    public bool Includes(string asked, string step)
+    {
+        if (asked == step) return true;
+        var last = context.Steps.FirstOrDefault(one => one.Name == asked);
+        return last is not null && PrerequisitesOf(last).Contains(Find(step));
+    }
+
+    private static bool BuildsOrPushesImage(PipelineStep step) =>
+        step.Tags.Contains(WellKnownPipelineTags.BuildCompute) || step.Tags.Contains(WellKnownPipelineTags.PushContainerImage);
+
+    private static bool WaitsDirectlyFor(PipelineStep step, PipelineStep other) =>
+        step.DependsOnSteps.Contains(other.Name) || other.RequiredBySteps.Contains(step.Name);
 
     /// <summary>Leaves out those that wait for the step themselves, such as a user's test of the cluster.</summary>
-    private void After(string name, List<PipelineStep> earlier)
+    private void RunAfter(string name, IEnumerable<PipelineStep> earlier)
     {
         var step = Find(name);
-        foreach (var one in earlier.FindAll(one => !Before(one).Contains(step))) step.DependsOn(one);
+        foreach (var other in earlier)
+        {
+            var wouldCloseCycle = PrerequisitesOf(other).Contains(step);
+            if (!wouldCloseCycle) step.DependsOn(other);
+        }
     }
 
     private PipelineStep Find(string name) => context.Steps.First(step => step.Name == name);
 
-    private List<PipelineStep> OfEnvironments(string requiredBy) =>
-    [
-        .. context.Model.Resources.OfType<IComputeEnvironmentResource>().SelectMany(context.GetSteps)
-            .Where(step => step.RequiredBySteps.Contains(requiredBy)),
-    ];
+    /// <summary>The steps of the application's environments that the goal requires.</summary>
+    private List<PipelineStep> EnvironmentStepsOf(string goal)
+    {
+        var environments = context.Model.Resources.OfType<IComputeEnvironmentResource>();
+        return [.. environments.SelectMany(context.GetSteps).Where(step => step.RequiredBySteps.Contains(goal))];
+    }
 
-    /// <summary>All steps that must end before this one begins.</summary>
-    private HashSet<PipelineStep> Before(PipelineStep last)
+    private HashSet<PipelineStep> PrerequisitesOf(PipelineStep last)
     {
         HashSet<PipelineStep> found = [];
         Queue<PipelineStep> open = new([last]);
         while (open.TryDequeue(out var step))
         {
-            var direct = context.Steps.Where(one => step.DependsOnSteps.Contains(one.Name) || one.RequiredBySteps.Contains(step.Name));
-            foreach (var one in direct.Where(one => !found.Contains(one)))
+            foreach (var other in context.Steps)
             {
-                found.Add(one);
-                open.Enqueue(one);
+                if (WaitsDirectlyFor(step, other) && found.Add(other)) open.Enqueue(other);
             }
         }
 

@@ -6,8 +6,6 @@ using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting.Readiness;
 
-/// <summary>A master or leader that takes messages.</summary>
-/// <param name="Epoch">See <see cref="NodeState.Epoch"/>.</param>
 internal sealed record LiveMaster(string Group, string Node, string Address, int Epoch);
 
 /// <summary>
@@ -65,7 +63,6 @@ internal sealed class ClusterReadiness : IResourceAnnotation
 
     public bool HasAllMasters => _existing is null ? AreOfAllGroups(Masters) : IsReady;
 
-    /// <summary>The addresses of the name servers that answer.</summary>
     public IEnumerable<string> NameServers =>
         _cluster.Nodes.Where(static node => node.IsNameServer && node.State.IsWell).Select(static node => node.Address);
 

@@ -61,7 +61,6 @@ internal sealed class ControlPlaneFeed(RocketMQClusterResource cluster, IService
     }
 
     /// <summary>Waits until Aspire's report shows the effect of a command.</summary>
-    /// <exception cref="TimeoutException">The control plane hasn't noticed it.</exception>
     public async Task WaitAsync(IRocketMQNode node, Func<NodeReport, bool> showsEffect, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

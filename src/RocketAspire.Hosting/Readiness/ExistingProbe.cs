@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Hosting.Readiness;
 

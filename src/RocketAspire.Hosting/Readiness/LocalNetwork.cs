@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Hosting.Readiness;
@@ -15,20 +17,17 @@ internal static class LocalNetwork
         // A name was given by the user, who knows whose it is.
         if (!IPEndPoint.TryParse(address, out var there)) return true;
         var ip = there.Address;
-        return IPAddress.IsLoopback(ip)
-            || NetworkCards
-                .All()
-                .SelectMany(static i => i.GetIPProperties().UnicastAddresses)
-                .Any(own =>
-                    own.Address.AddressFamily == ip.AddressFamily
-                    && new IPNetwork(Base(own.Address, own.PrefixLength), own.PrefixLength).Contains(ip)
-                );
+        return IPAddress.IsLoopback(ip) || Addresses(ip.AddressFamily).Any(own => NetworkOf(own).Contains(ip));
     }
 
-    private static IPAddress Base(IPAddress address, int prefixLength)
+    public static IEnumerable<UnicastIPAddressInformation> Addresses(AddressFamily family) => NetworkCards.All()
+        .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
+        .Where(own => own.Address.AddressFamily == family);
+
+    public static IPNetwork NetworkOf(UnicastIPAddressInformation own)
     {
-        var bytes = address.GetAddressBytes();
-        for (var bit = prefixLength; bit < bytes.Length * 8; bit++) bytes[bit / 8] &= (byte)~(0x80 >> (bit % 8));
-        return new IPAddress(bytes);
+        var bytes = own.Address.GetAddressBytes();
+        for (var bit = own.PrefixLength; bit < bytes.Length * 8; bit++) bytes[bit / 8] &= (byte)~(0x80 >> (bit % 8));
+        return new(new IPAddress(bytes), own.PrefixLength);
     }
 }

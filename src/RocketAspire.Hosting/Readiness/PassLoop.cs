@@ -1,5 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Readiness;
 
@@ -12,7 +13,7 @@ internal sealed class PassLoop(IServiceProvider services, string name, Func<Task
 {
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 
-    private readonly WakeSignal _wake = new();
+    private readonly WakeSignal _wake = new(TimeProvider.System);
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
 

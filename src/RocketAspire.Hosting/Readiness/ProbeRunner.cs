@@ -5,7 +5,6 @@ using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting.Readiness;
 
-/// <summary>Runs the <see cref="ClusterProbes"/> for as long as the AppHost runs, with one <see cref="NodeWatch"/> for each node.</summary>
 internal sealed class ProbeRunner(RocketMQClusterResource cluster, IServiceProvider services)
 {
     private const string Name = "the check of the nodes";

@@ -29,7 +29,6 @@ internal sealed class ClusterDisplay
 
     public void Start() => _loop.Start(_cluster);
 
-    /// <summary>Returns when Aspire shows the current states.</summary>
     public Task UpdateAsync(CancellationToken cancellationToken) => _loop.PassAsync(cancellationToken);
 
     private async Task ShowAllAsync()

@@ -10,7 +10,6 @@ using RocketAspire.Hosting.Standalone;
 
 namespace RocketAspire.Hosting.Reporting;
 
-/// <summary>Prints when a cluster is ready, what it lacks, and when it is ready again.</summary>
 /// <param name="began">When the AppHost started.</param>
 internal sealed class ClusterReporter(IServiceProvider services, ClusterView view, NodeReporter nodes, DateTime began)
 {

@@ -4,7 +4,6 @@ using Spectre.Console;
 
 namespace RocketAspire.Hosting.Reporting;
 
-/// <summary>One node as the user sees it.</summary>
 /// <param name="State">The text for <paramref name="Condition"/>, which may add an exit code.</param>
 internal sealed record NodeRow(string Node, string Role, string Address, string State, NodeCondition Condition)
 {
@@ -28,7 +27,6 @@ internal enum NodeCondition
     Ended,
 }
 
-/// <summary>Where the cluster's states are shown.</summary>
 internal abstract class ClusterView
 {
     /// <summary>The rows known so far, in the nodes' order; <paramref name="changed"/> is the one that is new.</summary>

@@ -27,7 +27,6 @@ internal sealed class NodeReporter(IServiceProvider services, ClusterView view)
     private readonly HashSet<RocketMQClusterResource> _readyClusters = [];
     private readonly HashSet<(RocketMQClusterResource Cluster, string Reason)> _refusals = [];
 
-    /// <summary>Whether <see cref="ShowReadyAsync"/> has run for the cluster.</summary>
     public bool WasReady(RocketMQClusterResource cluster) => _readyClusters.Contains(cluster);
 
     public async Task ShowAsync(IRocketMQNode node, ResourceEvent e)

@@ -1,4 +1,5 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Settings;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Settings;
 

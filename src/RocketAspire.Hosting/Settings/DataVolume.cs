@@ -8,7 +8,6 @@ namespace RocketAspire.Hosting.Settings;
 /// </summary>
 internal static partial class DataVolume
 {
-    /// <exception cref="RocketMQSettingException">No volume can have that name.</exception>
     public static string FolderOf(string name) => Allowed().IsMatch(name)
         ? Path.Combine(
             Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify),

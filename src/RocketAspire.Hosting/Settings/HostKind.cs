@@ -32,7 +32,6 @@ internal static class HostKinds
             ? HostKind.Application
             : kind;
 
-    /// <summary>The one reader of this AppHost's settings.</summary>
     public static SettingsReader ReaderOf(IDistributedApplicationBuilder app) => LaunchOf(OptionsOf(app)).Reader;
 
     public static void Set(DistributedApplicationOptions options, HostKind kind, SettingsReader? reader = null) =>

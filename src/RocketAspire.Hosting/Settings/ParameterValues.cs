@@ -6,7 +6,6 @@ namespace RocketAspire.Hosting.Settings;
 /// <summary>Reads parameters for a cluster's plan, which must be complete before the dashboard could ask for a value.</summary>
 internal static class ParameterValues
 {
-    /// <exception cref="RocketMQSettingException">A parameter has no value.</exception>
     public static string Read(ReferenceExpression expression)
     {
         try

@@ -45,7 +45,6 @@ internal sealed class SettingsReader
     public bool IgnoresSwitches { get; set; }
 
     /// <summary>Reads the settings of an AppHost that exists for its clusters, which has no other switches than theirs.</summary>
-    /// <exception cref="RocketMQSettingException">A name or a value is wrong.</exception>
     public RocketMQSettings ReadAll(ConfigurationManager configuration)
     {
         var general = General(configuration, Refuse, isShared: false);
@@ -58,7 +57,6 @@ internal sealed class SettingsReader
     /// <summary>Reads the settings of one cluster in any AppHost, and leaves other switches to the application.</summary>
     /// <param name="remark">Gets one line for each unknown key, each switch that resembles an option, and each ignored value.</param>
     /// <returns>The general settings, then those of the section <c>RocketMQ:NAME</c>. A later one wins.</returns>
-    /// <exception cref="RocketMQSettingException">A value is missing.</exception>
     public List<GivenSetting> ReadOwn(ConfigurationManager configuration, string cluster, Action<string> remark)
     {
         _clusters.Add(cluster);

@@ -3,7 +3,6 @@ using Aspire.Hosting;
 using Microsoft.Extensions.Configuration;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Standalone;
 
@@ -28,7 +27,6 @@ internal static class BuilderOptions
         [("ASPNETCORE_URLS", 18888), ("ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", 18889), ("ASPIRE_DASHBOARD_OTLP_HTTP_ENDPOINT_URL", 18890)];
 
     /// <summary>Checks the whole command line: an AppHost that is there for its clusters has no other switches than theirs.</summary>
-    /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
     public static DistributedApplicationOptions Read(string[] args, HostKind kind)
     {
         args = [.. WithValuesOfFlags(args)];
@@ -37,8 +35,6 @@ internal static class BuilderOptions
         configuration.AddJsonFile(Path.GetFullPath("appsettings.json"), optional: true).AddEnvironmentVariables().AddCommandLine(args);
         var reader = new SettingsReader();
         var settings = reader.ReadAll(configuration);
-        if (settings.AspireDashboard)
-            Terminal.Out.WriteLine("--aspire-dashboard: has no effect any more, since the dashboard is Aspire's own");
         var hasDashboard = settings is { Dashboard: true, Doctor: false, Publish: null };
         var dashboard = hasDashboard ? DashboardAddresses(configuration, settings) : [];
         var shutdown = OrderlyShutdown.Where(s => configuration[s.Key] is null).Select(static s => $"--{s.Key}={s.Value}");

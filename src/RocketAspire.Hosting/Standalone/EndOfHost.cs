@@ -4,7 +4,6 @@ using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Standalone;
 
-/// <summary>Ends an AppHost for clusters when a setting is wrong.</summary>
 internal static class EndOfHost
 {
     /// <summary>Tells the reason in one line and ends the process: its user sees no stack trace.</summary>

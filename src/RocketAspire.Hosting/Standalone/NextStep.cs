@@ -1,4 +1,5 @@
 using System.Reflection;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Standalone;
 
@@ -19,7 +20,7 @@ internal static class NextStep
         {
             var argument = nameServers.Split(';')[0] == UsualNameServers ? "" : $" -- \"{nameServers}\"";
             lines.Add("send and receive a first message, in another terminal in the checkout's folder:");
-            lines.Add($"    dotnet run --project {sample}{argument}");
+            lines.Add($"    dotnet run --project {Shell.Word(sample)}{argument}");
             if (console is not null) lines.Add($"see it in the console at {console}/messages?topic=Hello");
         }
         else if (console is not null)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Standalone;
 
@@ -17,7 +18,7 @@ internal sealed class OnDemandProject(string path, string configuration, string 
 
     public string Folder => Path.GetDirectoryName(path)!;
 
-    public string Command => $"dotnet build \"{path}\"";
+    public string Command => $"dotnet build {Shell.Word(path)}";
 
     public bool WasBuilt => BuiltAt is not null;
 

@@ -3,7 +3,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Standalone;
 
-/// <summary>The process that started this one.</summary>
 internal static class ParentProcess
 {
     private const string DotnetRun = "dotnet";

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -17,7 +18,6 @@ internal enum ConsumerKind
     Lite,
 }
 
-/// <summary>A consumer group that gets messages during the check.</summary>
 internal sealed class ActiveGroup(string name)
 {
     public string Name => name;

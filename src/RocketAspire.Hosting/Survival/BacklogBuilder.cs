@@ -14,7 +14,6 @@ internal sealed class BacklogBuilder(SurvivalStage stage)
 
     /// <summary>Leaves the groups held.</summary>
     /// <returns>The ends of each group's queues at its hold.</returns>
-    /// <exception cref="InvalidOperationException">No group got a message.</exception>
     public async Task<Dictionary<ActiveGroup, TopicEnds>> BuildAsync(OrderMoment moment, CancellationToken token)
     {
         await AddNewGroupsAsync(token).ConfigureAwait(false);

@@ -48,7 +48,6 @@ internal sealed class CrashMoments
 
     public Task HoldAnswersAsync(CancellationToken token) => _send?.HoldAsync(token) ?? Task.CompletedTask;
 
-    /// <param name="groups">All held groups.</param>
     /// <returns>A timestamp before the acknowledgement that the crash follows; null when it follows none.</returns>
     public async Task<long?> UntilAsync(IReadOnlyCollection<ActiveGroup> groups, CancellationToken token)
     {

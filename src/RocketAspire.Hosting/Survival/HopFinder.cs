@@ -13,7 +13,6 @@ internal sealed record TopicSighting(string Topic, int Ids, int Usual, bool IsRe
     public bool HasTooMany => Ids > Math.Max(1, Usual);
 }
 
-/// <summary>A consumer group, as a report names it.</summary>
 internal sealed record HopGroup(string Name, IReadOnlyCollection<string> Topics, List<string> Services)
 {
     public override string ToString() => Services.Count == 0 ? $"group {Name}" : $"group {Name} of {string.Join(" or ", Services)}";

@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Nodes;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Survival;

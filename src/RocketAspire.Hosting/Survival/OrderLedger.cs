@@ -1,6 +1,5 @@
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>Calls the test's callbacks, and records what they say about each order.</summary>
 internal sealed class OrderLedger(SurvivalScope scope, OrderCallbacks callbacks)
 {
     /// <summary>Enough to reach several queues, and few enough for a service that takes one order at a time.</summary>
@@ -25,7 +24,6 @@ internal sealed class OrderLedger(SurvivalScope scope, OrderCallbacks callbacks)
 
     public void AddUnplaced() => Add(OrderMoment.Never);
 
-    /// <returns>The accepted orders.</returns>
     public async Task<List<TrackedOrder>> PlaceBatchAsync(OrderMoment moment, CancellationToken token, int size = BatchSize)
     {
         List<TrackedOrder> batch = [.. Enumerable.Range(0, size).Select(_ => Add(moment))];

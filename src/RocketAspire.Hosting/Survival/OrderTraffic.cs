@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations;

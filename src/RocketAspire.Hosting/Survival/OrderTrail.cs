@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>Reads the messages of one order, beside those of orders that went well.</summary>
 internal sealed class OrderTrail(SurvivalStage stage, TrackedOrder order)
 {
     private const int MostExamples = 5;

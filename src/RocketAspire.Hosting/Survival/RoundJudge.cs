@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Waits;
+
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Ends a round with new orders, waits until the application is quiet, and applies the law to the orders of all rounds.</summary>
@@ -10,9 +12,15 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
 
     private readonly OrderLedger _ledger = stage.Ledger;
 
+    // The groups that were empty once in this look. Under a steady load, all are seldom empty at the same moment.
+    private readonly HashSet<ActiveGroup> _finished = [];
+
+    // The groups whose consumers haven't been seen yet.
+    private HashSet<string> _absent = [];
+    private WaitLimit _wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
+
     private bool IsDecided => !_ledger.HasOpenOrders || _ledger.HasTooManyEffects;
 
-    /// <exception cref="RocketMQFailoverException">The application has failed the round.</exception>
     public async Task RunAsync(CancellationToken token)
     {
         var services = stage.Services;
@@ -42,59 +50,73 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
             stage.Scope.Note($"After {SurvivalScope.Seconds(stage.Scope.EffectTimeout)}, {once}, so a later repetition is untested.");
     }
 
-    /// <summary>Ends with a count of all orders. The time that a crashed consumer needs to start doesn't count as lateness.</summary>
+    /// <summary>Waits until the application is quiet at two looks, and ends with a count of all orders.</summary>
     /// <returns>What the groups haven't finished; null when they have, or when effects are missing.</returns>
     private async Task<string?> SettleAsync(CancellationToken token)
     {
-        var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
-        var absent = stage.Traffic.Groups.Select(static group => group.Name).ToHashSet();
-        var finished = new HashSet<ActiveGroup>();
-        var looks = 0;
-        while (!wait.HasPassed())
+        _absent = [.. stage.Traffic.Groups.Select(static group => group.Name)];
+        _wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
+        if (await TryWaitUntilQuietAsync(token).ConfigureAwait(false))
         {
-            await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
-            await _ledger.CountAsync(_ledger.Orders.Where(static order => order.IsOpen), token).ConfigureAwait(false);
-            var isQuiet = await IsQuietAsync(finished, token).ConfigureAwait(false);
-            if (isQuiet)
+            while (await TryLookAgainAsync(token).ConfigureAwait(false))
             {
-                if (looks++ > 0)
-                {
-                    await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
-                    if (IsDecided) return null;
-                }
-
-                finished.Clear();
+                await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
+                if (IsDecided) return null;
             }
-
-            var isStarting = stage.Services.MayBeStarting
-                && await stage.Brokers.WhyAbsentAsync(absent, token).ConfigureAwait(false) is not null;
-            if (isStarting) wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
-            await Task.Delay(isQuiet ? SecondLook : SecondLook / 5, token).ConfigureAwait(false);
         }
 
         await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
-        var unfinished = await WhyUnfinishedAsync(finished, token).ConfigureAwait(false);
+        var unfinished = await WhyUnfinishedAsync(token).ConfigureAwait(false);
         await _ledger.CountAsync(_ledger.Orders, token).ConfigureAwait(false);
         return unfinished;
     }
 
-    private async Task<bool> IsQuietAsync(HashSet<ActiveGroup> finished, CancellationToken token)
+    private async Task<bool> TryLookAgainAsync(CancellationToken token)
+    {
+        _finished.Clear();
+        await PauseAsync(SecondLook, token).ConfigureAwait(false);
+        return await TryWaitUntilQuietAsync(token).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns false when the time is over.</summary>
+    private async Task<bool> TryWaitUntilQuietAsync(CancellationToken token)
+    {
+        while (!_wait.HasPassed())
+        {
+            await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
+            await _ledger.CountAsync(_ledger.Orders.Where(static order => order.IsOpen), token).ConfigureAwait(false);
+            if (await IsQuietAsync(token).ConfigureAwait(false)) return true;
+            await PauseAsync(SecondLook / 5, token).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    /// <summary>The time that a crashed consumer needs to start doesn't count as lateness.</summary>
+    private async Task PauseAsync(TimeSpan pause, CancellationToken token)
+    {
+        var isStarting = stage.Services.MayBeStarting
+            && await stage.Brokers.WhyAbsentAsync(_absent, token).ConfigureAwait(false) is not null;
+        if (isStarting) _wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
+        await Task.Delay(pause, token).ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsQuietAsync(CancellationToken token)
     {
         if (!IsDecided) return false;
         var awaitsRepetition = !_ledger.HasTooManyEffects && await WhyNotRepeatedAsync(token).ConfigureAwait(false) is not null;
         if (awaitsRepetition) return false;
-        return await WhyUnfinishedAsync(finished, token).ConfigureAwait(false) is null;
+        return await WhyUnfinishedAsync(token).ConfigureAwait(false) is null;
     }
 
-    /// <param name="finished">Those that were empty once. Under a steady load, all are seldom empty at the same moment.</param>
-    private async Task<string?> WhyUnfinishedAsync(HashSet<ActiveGroup> finished, CancellationToken token)
+    private async Task<string?> WhyUnfinishedAsync(CancellationToken token)
     {
         if (await facts.WhyUnfinished(token).ConfigureAwait(false) is { } ofRound) return ofRound;
-        if (finished.Count == 0) await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
-        foreach (var group in stage.Traffic.Groups.Except(finished).ToList())
+        if (_finished.Count == 0) await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
+        foreach (var group in stage.Traffic.Groups.Except(_finished).ToList())
         {
             if (await stage.Brokers.WhyUnfinishedAsync(group, token).ConfigureAwait(false) is { } reason) return reason;
-            finished.Add(group);
+            _finished.Add(group);
         }
 
         return null;

@@ -21,7 +21,6 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
     /// <summary>What the groups haven't finished; null when they have.</summary>
     public string? Unfinished { get; init; }
 
-    /// <summary>The number of orders that were accepted in the round.</summary>
     public int Accepted { get; init; }
 
     public bool IsFailure => _doubled.Count > 0 || _lost.Count > 0 || OfCallbacks().Any() || OfRest().Any();

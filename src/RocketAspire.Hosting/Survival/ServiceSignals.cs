@@ -24,7 +24,6 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
 
     private ContainerProgram Program => field ??= ContainerProgram.Find(ContainerNodes.RuntimeOf(configuration));
 
-    /// <exception cref="InvalidOperationException">The service can't be frozen.</exception>
     public async Task PauseAsync()
     {
         if (ContainerId is null)
@@ -35,7 +34,12 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
         }
 
         // On a busy machine, the cgroup freezer doesn't always succeed at once.
-        await TellContainerAsync("pause", PauseTries).ConfigureAwait(false);
+        for (var tries = 1; ; tries++)
+        {
+            var answer = await Program.RunAsync(["pause", ContainerId]).ConfigureAwait(false);
+            if (answer.IsGood) return;
+            if (tries == PauseTries) throw new InvalidOperationException($"'pause' of {Service.Name} failed: {answer.Reason}");
+        }
     }
 
     /// <summary>Does nothing to a service that isn't frozen.</summary>
@@ -75,13 +79,5 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
                 // It has ended, for example with its parent.
             }
         }
-    }
-
-    private async Task TellContainerAsync(string command, int tries)
-    {
-        var answer = await Program.RunAsync([command, ContainerId!]).ConfigureAwait(false);
-        if (answer.IsGood) return;
-        if (tries == 1) throw new InvalidOperationException($"'{command}' of {service.Resource.Name} failed: {answer.Reason}");
-        await TellContainerAsync(command, tries - 1).ConfigureAwait(false);
     }
 }

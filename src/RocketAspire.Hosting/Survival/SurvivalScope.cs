@@ -3,7 +3,6 @@ using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>What all parts of one check share: its cluster, its limits and its log.</summary>
 internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvider host, RocketMQFailoverOptions options)
 {
     /// <summary>
@@ -69,7 +68,6 @@ internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvi
         }
     }
 
-    /// <exception cref="TimeoutException">The limit has passed.</exception>
     public async Task UntilAsync(string what, TimeSpan limit, Func<Task<string?>> whyNot, CancellationToken token)
     {
         var reason = await TryUntilAsync(limit, whyNot, token).ConfigureAwait(false);

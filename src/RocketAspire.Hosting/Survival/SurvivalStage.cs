@@ -2,7 +2,6 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>The parts that the rounds of one check work with.</summary>
 internal sealed record SurvivalStage(
     SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger)
 {

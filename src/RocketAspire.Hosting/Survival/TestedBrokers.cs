@@ -31,7 +31,6 @@ internal sealed class TestedBrokers : IAsyncDisposable
     public IEnumerable<RocketMQNodeHandle> Nodes => _scope.Cluster.Nodes.Where(static node => !node.Resource.IsNameServer);
 
     /// <summary>Returns the master or leader of each broker group.</summary>
-    /// <exception cref="InvalidDataException">A group has none.</exception>
     public static List<BrokerReading> MastersOf(ClusterReading reading) =>
     [
         .. reading.Brokers.GroupBy(static broker => broker.Group).Select(static group =>
@@ -40,7 +39,6 @@ internal sealed class TestedBrokers : IAsyncDisposable
     ];
 
     /// <summary>Waits until <paramref name="whyNot"/> returns null. A request that fails counts as a reason.</summary>
-    /// <exception cref="TimeoutException">The limit has passed.</exception>
     public Task UntilAsync(string what, Func<ClusterReading, Task<string?>> whyNot, CancellationToken token) =>
         _scope.UntilAsync(what, _scope.AtLeast(ShortestLimit), () => AskAsync(whyNot, token), token);
 
@@ -103,7 +101,6 @@ internal sealed class TestedBrokers : IAsyncDisposable
         return result;
     }
 
-    /// <summary>Sends the broker a probe message.</summary>
     public async Task<bool> AcknowledgesAsync(RocketMQNodeHandle node, CancellationToken token)
     {
         var queue = new MessageQueue(TopicNames.Probe, node.Resource.Broker!.BrokerName, 0);

@@ -30,8 +30,6 @@ internal sealed class TestedServices : IAsyncDisposable
     private List<ServiceSignals> _paused = [];
     private WaitLimit? _restart;
 
-    /// <exception cref="InvalidOperationException">No service uses the cluster.</exception>
-    /// <exception cref="ArgumentException">The options spare a service that doesn't use it.</exception>
     public TestedServices(SurvivalScope scope)
     {
         _scope = scope;
@@ -48,10 +46,8 @@ internal sealed class TestedServices : IAsyncDisposable
 
     public List<IResource> All { get; }
 
-    /// <summary>Those that have a running replica.</summary>
     public IEnumerable<IResource> Running => Replicas.Where(IsRunning).Select(static replica => replica.Resource).Distinct();
 
-    /// <summary>Whether the process of a service has ended.</summary>
     public bool HasEnded => Replicas.Exists(static replica => replica.Snapshot.HasEnded);
 
     /// <summary>Whether a service that ends is started again, as by an orchestrator. Otherwise one that succeeds is a job.</summary>
@@ -65,7 +61,6 @@ internal sealed class TestedServices : IAsyncDisposable
     public bool IsSpared(IResource service) => _scope.Options.SparedServices.Contains(service.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <exception cref="InvalidOperationException">A service has failed before the first fault.</exception>
-    /// <exception cref="TimeoutException">A service doesn't run.</exception>
     public Task UntilRunningAsync(CancellationToken token) =>
         _scope.UntilAsync("the services to run", _scope.AtLeast(ShortestStartLimit), () => WhyNotRunningAsync(token), token);
 
@@ -87,7 +82,6 @@ internal sealed class TestedServices : IAsyncDisposable
         .SelectMany(static program => program.Annotations.OfType<ResourceRelationshipAnnotation>())
         .Any(relation => relation.Resource == service && relation.Type == "Reference");
 
-    /// <summary>The processes of the running replicas.</summary>
     public IEnumerable<(int Id, IResource Service)> Processes() =>
         Aim(static _ => true).SelectMany(static replica => replica.Processes(), static (replica, id) => (id, replica.Service));
 

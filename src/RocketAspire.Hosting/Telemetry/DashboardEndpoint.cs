@@ -8,7 +8,6 @@ using Microsoft.Extensions.Hosting;
 
 namespace RocketAspire.Hosting.Telemetry;
 
-/// <summary>Where Aspire's dashboard takes telemetry.</summary>
 /// <param name="Headers">The API key in the form of <c>OTEL_EXPORTER_OTLP_HEADERS</c>; null when the dashboard needs none.</param>
 internal sealed record DashboardEndpoint(Uri Address, bool IsGrpc, string? Headers)
 {

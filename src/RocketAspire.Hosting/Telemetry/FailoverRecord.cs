@@ -7,7 +7,6 @@ namespace RocketAspire.Hosting.Telemetry;
 /// <param name="LagBytes">Null while it is unknown. A leader has 0, because the dashboard draws a late series from the start.</param>
 internal sealed record BrokerSample(string Group, string Node, bool Leads, long? LagBytes);
 
-/// <summary>An event of the time line as a log entry.</summary>
 /// <param name="Kind">The value of the attribute <c>event</c>.</param>
 internal sealed record FailoverEntry(NodeEvent Event, string Kind, string Line);
 

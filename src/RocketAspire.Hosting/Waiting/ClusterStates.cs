@@ -8,7 +8,6 @@ using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Waiting;
 
-/// <summary>Publishes the states on which waits depend: those of a cluster, its topics, its groups and their gates.</summary>
 /// <remarks>Its loop runs apart from the display's, because a display that fails must not block a start.</remarks>
 internal sealed class ClusterStates
 {

@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Engines;
 
 namespace RocketAspire.Hosting.Workarounds;
 
@@ -16,17 +17,9 @@ internal static class ContainerProcess
         this IResourceBuilder<T> process, ContainerResource container, Func<string, CancellationToken, Task> removeAsync)
         where T : ExecutableResource
     {
+        // The container listens directly on this machine's port.
         foreach (var endpoint in container.Annotations.OfType<EndpointAnnotation>())
-        {
-            process.WithEndpoint(endpoint.Name, e =>
-            {
-                // The container listens directly on this machine's port.
-                e.Port = endpoint.TargetPort;
-                e.TargetPort = endpoint.TargetPort;
-                e.UriScheme = endpoint.UriScheme;
-                e.IsProxied = false;
-            });
-        }
+            process.WithEndpoint(endpoint.Name, e => NodeEngine.ListenAt(e, endpoint.UriScheme, endpoint.TargetPort));
 
         // The node's commands find the container by this name.
         var name = container.Annotations.OfType<ContainerNameAnnotation>().Last();

@@ -34,7 +34,6 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
         if (!HasSucceeded) (_outcome, _wasRaised, _degradedSince) = (null, false, null);
     }
 
-    /// <exception cref="DistributedApplicationException">A ready handler has failed.</exception>
     public void ThrowIfFailed() => _outcome?.GetAwaiter().GetResult();
 
     public void Start() => HostTask.Start(services, $"the wait for {target.Name}", async stopping =>

@@ -4,7 +4,6 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace RocketAspire.Hosting.Workarounds;
 
-/// <summary>Names the type of a resource in the dashboard's list.</summary>
 internal static class TypeLabels
 {
     /// <summary>A public method from Aspire 17 on. This package is compiled against 13.6, and runs on both.</summary>

@@ -5,7 +5,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Controllers;
 
-/// <summary>CLEAN_BROKER_DATA (1011): forgets nodes of a group that are gone.</summary>
 internal sealed class CleanBrokerDataProcessor(ControlledGroups groups) : IRequestProcessor
 {
     public int Code => RequestCode.CleanBrokerData;

@@ -55,7 +55,6 @@ internal sealed class ControlledGroups
 
     /// <summary>Null when the master can't be asked.</summary>
     /// <param name="master">At its own address: the one that a group's masters share closes with the lead.</param>
-    /// <param name="asked">The administrator's request.</param>
     public Task<RemotingCommand?> ElectMasterAsync(string master, RemotingCommand asked, CancellationToken cancellationToken) =>
         AskAsync(master, RequestCode.ControllerElectMaster, asked, HandOverTimeout, cancellationToken);
 
@@ -122,6 +121,5 @@ internal sealed class ControlledGroups
 }
 
 /// <summary>What is known of a group; neither when controllers lead no group of that name.</summary>
-/// <param name="Replicas">The group's replicas.</param>
 /// <param name="Refusal">Why its master doesn't tell.</param>
 internal readonly record struct GroupAnswer(GroupReplicas? Replicas, RemotingCommand? Refusal);

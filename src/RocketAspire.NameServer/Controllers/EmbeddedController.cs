@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.NameServer.Controllers;
 

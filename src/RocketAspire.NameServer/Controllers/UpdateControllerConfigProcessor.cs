@@ -4,16 +4,10 @@ using RocketAspire.Remoting;
 namespace RocketAspire.NameServer.Controllers;
 
 /// <summary>UPDATE_CONTROLLER_CONFIG (1009): refused, where Apache's takes any key.</summary>
-internal sealed class UpdateControllerConfigProcessor : IRequestProcessor
+internal sealed class UpdateControllerConfigProcessor() : ImmediateProcessor(RequestCode.UpdateControllerConfig)
 {
-    public int Code => RequestCode.UpdateControllerConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) =>
-        new(request.CreateResponse(
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request) =>
+        request.CreateResponse(
             ResponseCode.NoPermission,
-            "no setting of this controller changes while it runs; change the file of its name server and restart it"));
+            "no setting of this controller changes while it runs; change the file of its name server and restart it");
 }

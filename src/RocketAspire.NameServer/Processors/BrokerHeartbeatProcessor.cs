@@ -4,21 +4,14 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>BROKER_HEARTBEAT (904) of 5.x brokers.</summary>
-internal sealed class BrokerHeartbeatProcessor(RouteTable routes) : IRequestProcessor
+internal sealed class BrokerHeartbeatProcessor(RouteTable routes) : ImmediateProcessor(RequestCode.BrokerHeartbeat)
 {
-    public int Code => RequestCode.BrokerHeartbeat;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (address, cluster) = (fields.Text("brokerAddr"), fields.Text("clusterName"));
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
         routes.Touch(cluster, address);
-        return new(Answers.Ok(request));
+        return Answers.Ok(request);
     }
 }

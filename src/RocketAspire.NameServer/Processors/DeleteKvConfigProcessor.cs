@@ -4,7 +4,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>DELETE_KV_CONFIG (102).</summary>
 internal sealed class DeleteKvConfigProcessor(KvConfigTable kv) : IRequestProcessor
 {
     public int Code => RequestCode.DeleteKvConfig;

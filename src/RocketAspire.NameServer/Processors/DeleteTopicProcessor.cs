@@ -4,21 +4,14 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>DELETE_TOPIC_IN_NAMESRV (216).</summary>
-internal sealed class DeleteTopicProcessor(RouteTable routes) : IRequestProcessor
+internal sealed class DeleteTopicProcessor(RouteTable routes) : ImmediateProcessor(RequestCode.DeleteTopicInNamesrv)
 {
-    public int Code => RequestCode.DeleteTopicInNamesrv;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var topic = fields.Text("topic");
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
         routes.DeleteTopic(topic, fields.TextOrNull("clusterName"));
-        return new(Answers.Ok(request));
+        return Answers.Ok(request);
     }
 }

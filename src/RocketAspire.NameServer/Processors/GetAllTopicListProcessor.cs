@@ -6,19 +6,14 @@ using RocketAspire.Remoting;
 namespace RocketAspire.NameServer.Processors;
 
 /// <summary>GET_ALL_TOPIC_LIST_FROM_NAMESERVER (206), without the topics that only our own nodes use.</summary>
-internal sealed class GetAllTopicListProcessor(RouteTable routes, SettingsTable settings) : IRequestProcessor
+internal sealed class GetAllTopicListProcessor(RouteTable routes, SettingsTable settings)
+    : ImmediateProcessor(RequestCode.GetAllTopicListFromNameserver)
 {
-    public int Code => RequestCode.GetAllTopicListFromNameserver;
-
     public static bool IsForUsers(string topic) => topic is not (TopicNames.Probe or TopicNames.TermMarker or TopicNames.Metadata);
 
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
-        if (!settings.Current.EnableAllTopicList) return new(Answers.Refused(request, "disable"));
-        return new(Answers.Ok(request, new TopicList([.. routes.TopicNames().Where(IsForUsers)]).Encode()));
+        if (!settings.Current.EnableAllTopicList) return Answers.Refused(request, "disable");
+        return Answers.Ok(request, new TopicList([.. routes.TopicNames().Where(IsForUsers)]).Encode());
     }
 }

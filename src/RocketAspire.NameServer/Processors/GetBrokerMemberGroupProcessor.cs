@@ -4,20 +4,13 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>GET_BROKER_MEMBER_GROUP (901): the nodes of one group.</summary>
-internal sealed class GetBrokerMemberGroupProcessor(RouteTable routes) : IRequestProcessor
+internal sealed class GetBrokerMemberGroupProcessor(RouteTable routes) : ImmediateProcessor(RequestCode.GetBrokerMemberGroup)
 {
-    public int Code => RequestCode.GetBrokerMemberGroup;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (cluster, name) = (fields.Text("clusterName"), fields.Text("brokerName"));
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
-        return new(Answers.Ok(request, routes.Members(cluster, name).Encode(Answers.WantsStandardJson(request))));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
+        return Answers.Ok(request, routes.Members(cluster, name).Encode(Answers.WantsStandardJson(request)));
     }
 }

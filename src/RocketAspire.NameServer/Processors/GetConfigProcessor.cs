@@ -4,14 +4,8 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>GET_NAMESRV_CONFIG (319), as properties lines.</summary>
-internal sealed class GetConfigProcessor(SettingsTable settings) : IRequestProcessor
+internal sealed class GetConfigProcessor(SettingsTable settings) : ImmediateProcessor(RequestCode.GetNamesrvConfig)
 {
-    public int Code => RequestCode.GetNamesrvConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => new(Answers.Ok(request, Encoding.UTF8.GetBytes(settings.Describe())));
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request) =>
+        Answers.Ok(request, Encoding.UTF8.GetBytes(settings.Describe()));
 }

@@ -4,24 +4,17 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>GET_KV_CONFIG (101).</summary>
-internal sealed class GetKvConfigProcessor(KvConfigTable kv) : IRequestProcessor
+internal sealed class GetKvConfigProcessor(KvConfigTable kv) : ImmediateProcessor(RequestCode.GetKvConfig)
 {
-    public int Code => RequestCode.GetKvConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (space, key) = (fields.Text("namespace"), fields.Text("key"));
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
         if (kv.Get(space, key) is not { } value)
-            return new(request.CreateResponse(ResponseCode.QueryNotFound, $"No config item, Namespace: {space} Key: {key}"));
+            return request.CreateResponse(ResponseCode.QueryNotFound, $"No config item, Namespace: {space} Key: {key}");
         var answer = request.CreateResponse(ResponseCode.Success);
         answer.ExtFields.Add("value", value);
-        return new(answer);
+        return answer;
     }
 }

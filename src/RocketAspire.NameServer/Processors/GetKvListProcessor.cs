@@ -4,22 +4,15 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>GET_KVLIST_BY_NAMESPACE (219).</summary>
-internal sealed class GetKvListProcessor(KvConfigTable kv) : IRequestProcessor
+internal sealed class GetKvListProcessor(KvConfigTable kv) : ImmediateProcessor(RequestCode.GetKvlistByNamespace)
 {
-    public int Code => RequestCode.GetKvlistByNamespace;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var space = fields.Text("namespace");
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
-        return new(kv.List(space) is { } table
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
+        return kv.List(space) is { } table
             ? Answers.Ok(request, table.Encode())
-            : request.CreateResponse(ResponseCode.QueryNotFound, $"No config item, Namespace: {space}"));
+            : request.CreateResponse(ResponseCode.QueryNotFound, $"No config item, Namespace: {space}");
     }
 }

@@ -4,7 +4,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Processors;
 
-/// <summary>PUT_KV_CONFIG (100).</summary>
 internal sealed class PutKvConfigProcessor(KvConfigTable kv) : IRequestProcessor
 {
     public int Code => RequestCode.PutKvConfig;

@@ -6,19 +6,13 @@ using RocketAspire.Remoting;
 namespace RocketAspire.NameServer.Processors;
 
 /// <summary>QUERY_DATA_VERSION (322): has the broker changed since it registered? Counts as a sign of life.</summary>
-internal sealed class QueryDataVersionProcessor(RouteTable routes) : IRequestProcessor
+internal sealed class QueryDataVersionProcessor(RouteTable routes) : ImmediateProcessor(RequestCode.QueryDataVersion)
 {
-    public int Code => RequestCode.QueryDataVersion;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (address, cluster) = (fields.Text("brokerAddr"), fields.Text("clusterName"));
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
         DataVersion asked;
         try
         {
@@ -26,13 +20,13 @@ internal sealed class QueryDataVersionProcessor(RouteTable routes) : IRequestPro
         }
         catch (FastJsonException e)
         {
-            return new(Answers.Refused(request, "the body can't be read: " + e.Message));
+            return Answers.Refused(request, "the body can't be read: " + e.Message);
         }
 
         var known = routes.Touch(cluster, address);
         var answer = request.CreateResponse(ResponseCode.Success);
         answer.ExtFields.Add("changed", known is null || known != asked);
         if (known is not null) answer.Body = known.Encode();
-        return new(answer);
+        return answer;
     }
 }

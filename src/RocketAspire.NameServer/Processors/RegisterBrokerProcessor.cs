@@ -9,35 +9,27 @@ namespace RocketAspire.NameServer.Processors;
 
 /// <summary>REGISTER_BROKER (103): a node's addresses and topics; slaves learn their master from the answer.</summary>
 internal sealed class RegisterBrokerProcessor(RouteTable routes, KvConfigTable kv, SettingsTable settings, ILogger logger)
-    : IRequestProcessor
+    : ImmediateProcessor(RequestCode.RegisterBroker)
 {
-    public int Code => RequestCode.RegisterBroker;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (name, address, cluster) = (fields.Text("brokerName"), fields.Text("brokerAddr"), fields.Text("clusterName"));
         var id = fields.Int64("brokerId");
         var heartbeatMs = fields.Int64OrNull("heartbeatTimeoutMillis");
         var crc = fields.Int32OrNull("bodyCrc32") ?? 0;
-        if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
+        if (fields.Problem is { } problem) return Answers.Refused(request, problem);
         if (name.Length == 0 || address.Length == 0 || cluster.Length == 0 || id < 0)
         {
-            return new(
-                Answers.Refused(
-                    request,
-                    $"brokerName '{name}', brokerAddr '{address}', clusterName '{cluster}' and brokerId {id} must all be given"
-                )
+            return Answers.Refused(
+                request,
+                $"brokerName '{name}', brokerAddr '{address}', clusterName '{cluster}' and brokerId {id} must all be given"
             );
         }
         if (crc != 0 && crc != RegisterBrokerBody.Checksum(request.Body.Span))
         {
             Log.ChecksumMismatch(logger, connection.RemoteAddress);
-            return new(Answers.Refused(request, "crc32 not match"));
+            return Answers.Refused(request, "crc32 not match");
         }
 
         RegisterBrokerBody body;
@@ -47,7 +39,7 @@ internal sealed class RegisterBrokerProcessor(RouteTable routes, KvConfigTable k
         }
         catch (FormatException e)
         {
-            return new(Answers.Refused(request, "the body can't be read: " + e.Message));
+            return Answers.Refused(request, "the body can't be read: " + e.Message);
         }
 
         var result = routes.Register(new BrokerRegistration
@@ -65,13 +57,13 @@ internal sealed class RegisterBrokerProcessor(RouteTable routes, KvConfigTable k
             FilterServers = body.FilterServers,
             Connection = connection,
         });
-        if (!result.Accepted) return new(Answers.Refused(request, "register broker failed"));
+        if (!result.Accepted) return Answers.Refused(request, "register broker failed");
 
         var answer = request.CreateResponse(ResponseCode.Success);
         answer.ExtFields.Add("haServerAddr", result.HaServerAddress);
         answer.ExtFields.Add("masterAddr", result.MasterAddress);
         if (settings.Current.ReturnOrderTopicConfigToBroker && kv.List(KvConfigTable.OrderTopicConfig) is { } order)
             answer.Body = order.Encode();
-        return new(answer);
+        return answer;
     }
 }

@@ -1,10 +1,8 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations.Draining;
 
-/// <summary>One reading of a cluster from which a broker group is drained.</summary>
 /// <param name="Source">The master of that group.</param>
 /// <param name="Copies">Its registered slaves or followers.</param>
 /// <param name="Remaining">The masters of the groups that are not drained.</param>

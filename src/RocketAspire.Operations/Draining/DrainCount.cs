@@ -1,6 +1,5 @@
 namespace RocketAspire.Operations.Draining;
 
-/// <summary>What keeps a drained group in its cluster.</summary>
 internal enum Remainder
 {
     /// <summary>Messages that a group has not finished.</summary>
@@ -46,8 +45,6 @@ internal enum Remainder
 /// <param name="Count">Null where there is nothing to count.</param>
 internal sealed record DrainItem(Remainder Kind, string? Subject, string? Holder, long? Count);
 
-/// <summary>One count of what waits on a drained group.</summary>
-/// <param name="Master">The address of the node that was counted.</param>
 /// <param name="Sent">The sum of the ends of the queues to which producers send.</param>
 /// <param name="Stored">The sum of the ends of all counted queues. It grows whenever a message arrives or moves.</param>
 internal sealed record DrainCount(string Master, long Sent, long Stored, IReadOnlyList<DrainItem> Items);

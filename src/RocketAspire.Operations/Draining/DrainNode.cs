@@ -1,12 +1,10 @@
 using RocketAspire.Client;
 using RocketAspire.Operations.Reading;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations.Draining;
 
-/// <summary>What a drain reads from one master.</summary>
 internal sealed record DrainNode(
     BrokerEndpoint Broker, MasterTables Tables, IReadOnlyDictionary<string, string> Settings, OffsetTable Offsets)
 {

@@ -8,7 +8,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations.Draining;
 
-/// <summary>Why a group can't leave the write routes.</summary>
 internal enum DrainObstacle
 {
     /// <summary>No other group is left.</summary>

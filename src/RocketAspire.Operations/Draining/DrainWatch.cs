@@ -18,8 +18,6 @@ internal sealed class DrainWatch(TimeSpan quiet)
     public bool CanGo { get; private set; }
 
     /// <param name="count">Null: a node didn't answer, so anything may have happened.</param>
-    /// <param name="began">When the count began.</param>
-    /// <param name="ended">When it ended.</param>
     public void Add(DrainCount? count, TimeSpan began, TimeSpan ended)
     {
         // Clients may have fetched an old route up to the last count that showed one.

@@ -24,7 +24,6 @@ internal static class DiskRule
     /// <summary>With default settings, brokers delete messages early from here on.</summary>
     public const int AlarmPercent = 85;
 
-    /// <summary>The settings that the rule reads.</summary>
     public static readonly string[] Keys =
         [BrokerConf.DiskSpaceWarningLevelRatio.Name, BrokerConf.DiskSpaceCleanForciblyRatio.Name, BrokerConf.CleanFileForciblyEnable.Name];
 

@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Remoting;
-using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -34,7 +32,6 @@ internal sealed class FigureReader(OperationContext call, IEnumerable<BrokerEndp
     /// <summary>Null when unknown.</summary>
     public UnevenTopics? Uneven { get; set; }
 
-    /// <summary>How often a broker was asked.</summary>
     public int Requests => _requests;
 
     public static bool IsFailure(Exception e) => AdminCalls.IsRefusal(e) || e is FormatException or ObjectDisposedException;

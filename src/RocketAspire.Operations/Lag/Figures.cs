@@ -2,12 +2,10 @@ using System.Globalization;
 
 namespace RocketAspire.Operations.Lag;
 
-/// <summary>Formats counts, rates and durations for people.</summary>
 internal static class Figures
 {
     public static string Count(long? value) => value is { } number ? number.ToString("#,0", CultureInfo.InvariantCulture) : "–";
 
-    /// <summary>Formats a number of events per second.</summary>
     public static string Rate(double value) => value switch
     {
         >= 100_000 => (value / 1000).ToString("#,0", CultureInfo.InvariantCulture) + " k",

@@ -2,7 +2,6 @@ namespace RocketAspire.Operations.Lag;
 
 /// <summary>What several broker groups have answered, together with those whose part is missing.</summary>
 /// <param name="Gaps">The reasons, by the names of the broker groups.</param>
-/// <param name="HasAnswer">Whether any broker has answered.</param>
 internal sealed record Gathered<T>(T Value, IReadOnlyDictionary<string, Exception> Gaps, bool HasAnswer)
 {
     public bool IsWhole => HasAnswer && Gaps.Count == 0;

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Operations.Lag;
@@ -5,7 +6,7 @@ namespace RocketAspire.Operations.Lag;
 /// <summary>A client of a consumer group.</summary>
 /// <param name="Info">The client's own report; null when it didn't answer.</param>
 /// <param name="Problem">Why there is no report.</param>
-public sealed record GroupClient(string ClientId, ConsumerRunningInfo? Info, string? Problem = null)
+internal sealed record GroupClient(string ClientId, ConsumerRunningInfo? Info, string? Problem = null)
 {
     /// <summary>The threads that are inside a handler, of a client that makes no progress. Only Java clients report stacks.</summary>
     public IReadOnlyList<ThreadStack> Handlers { get; init; } = [];
@@ -64,7 +65,7 @@ public sealed record GroupLag
     public ConsumerConnections? Clients { get; init; }
 
     /// <summary>The clients that were asked for their reports.</summary>
-    public IReadOnlyList<GroupClient> Members { get; init; } = [];
+    internal IReadOnlyList<GroupClient> Members { get; init; } = [];
 
     /// <summary>Whether the clients hold messages and have reported only once.</summary>
     public bool HasOneReport { get; init; }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 

@@ -1,7 +1,6 @@
 namespace RocketAspire.Operations.Lag;
 
-/// <summary>The state of a consumer group. Up to <see cref="Idle"/>, the most urgent one comes first.</summary>
-/// <remarks>Packages have released these values, so a new state goes to the end.</remarks>
+/// <summary>The state of a consumer group. The most urgent one comes first.</summary>
 public enum LagState
 {
     /// <summary>A client doesn't finish a message.</summary>
@@ -19,6 +18,9 @@ public enum LagState
     /// <summary>Messages arrive faster than the group consumes them.</summary>
     Slow,
 
+    /// <summary>The group is declared as ordered, and a client doesn't consume in order.</summary>
+    Unordered,
+
     /// <summary>A figure that would decide is missing.</summary>
     Unclear,
 
@@ -28,9 +30,6 @@ public enum LagState
 
     /// <summary>No client is connected, and no message waits.</summary>
     Idle,
-
-    /// <summary>The group is declared as ordered, and a client doesn't consume in order.</summary>
-    Unordered,
 }
 
 /// <summary>The state of a consumer group with its reason.</summary>
@@ -39,5 +38,5 @@ public enum LagState
 /// <param name="Advice">What the user can do, in English.</param>
 public sealed record LagFinding(LagState State, string Text, string Subject = "", string? Advice = null)
 {
-    public bool IsTrouble => State is < LagState.Unclear or LagState.Unordered;
+    public bool IsTrouble => State < LagState.Unclear;
 }

@@ -2,7 +2,6 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -48,7 +47,6 @@ internal sealed class LagReader(string group, TimeProvider time)
 
     public string Group { get; } = group;
 
-    /// <inheritdoc cref="LagRequests.Gaps"/>
     public IReadOnlyDictionary<string, Exception> Gaps => _facts.Gaps;
 
     /// <summary>Also asks the clients of a group that keeps up, and reads messages and stacks. Stacks stop a Java client briefly.</summary>
@@ -57,7 +55,6 @@ internal sealed class LagReader(string group, TimeProvider time)
     /// <summary>The least time between two reports of a client, each of which costs it some work.</summary>
     public TimeSpan MembersInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Continues the measurements of another reader of the group.</summary>
     public void Continue(LagReader other) => (_facts, _trail) = (other._facts with { MembersAt = default }, other._trail);
 
     /// <summary>Takes the group's current offsets. It sends no request.</summary>
@@ -94,7 +91,6 @@ internal sealed class LagReader(string group, TimeProvider time)
     /// <summary>Combines the last offsets with the last answers. It sends no request.</summary>
     public GroupLag Explain(LagSource source) => Explain(source, _facts);
 
-    /// <summary>Compares the subscriptions of clients that reported theirs.</summary>
     public static IReadOnlyList<SubscriptionDifference> DifferencesOf(IEnumerable<GroupClient> members)
     {
         var known = members.Where(static member => member.Info is { Subscriptions.Count: > 0 }).ToList();

@@ -5,7 +5,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -17,13 +16,11 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
 
     public FigureReader Reader { get; } = new(call, masters);
 
-    /// <summary>How many requests the cluster has received.</summary>
     public int Count => Reader.Requests + _reports;
 
     /// <summary>The broker groups whose part of the backlog is missing.</summary>
     public ConcurrentDictionary<string, Exception> Gaps { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Returns a part of the backlog, and keeps its gaps.</summary>
     public T Counted<T>(Gathered<T> part)
     {
         foreach (var (broker, reason) in part.Gaps) Gaps.TryAdd(broker, reason);

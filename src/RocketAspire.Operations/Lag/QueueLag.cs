@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Operations.Lag;
@@ -10,7 +11,7 @@ public sealed record NextMessage(string OffsetId, long QueueOffset);
 /// <param name="At">The time of the report.</param>
 /// <param name="Since">The time of the first report in which the client had the same first unfinished message.</param>
 /// <param name="HandlerTime">How long the client's handler usually takes.</param>
-public sealed record HeldQueue(string ClientId, ProcessQueueInfo Info, DateTimeOffset At, DateTimeOffset Since, TimeSpan HandlerTime)
+internal sealed record HeldQueue(string ClientId, ProcessQueueInfo Info, DateTimeOffset At, DateTimeOffset Since, TimeSpan HandlerTime)
 {
     /// <summary>The group's offset at the broker, at the time of the report.</summary>
     internal long Offset { get; init; }
@@ -46,7 +47,7 @@ public sealed record QueueLag(MessageQueue Queue, ConsumeOffset Place)
     public IReadOnlyList<string> Holders { get; init; } = [];
 
     /// <summary>The queue as its first holder sees it.</summary>
-    public HeldQueue? Held { get; init; }
+    internal HeldQueue? Held { get; init; }
 
     /// <summary>Null without backlog, and when the message wasn't read.</summary>
     public NextMessage? Next { get; init; }

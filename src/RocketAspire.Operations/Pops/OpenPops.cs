@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations.Pops;
 
@@ -16,7 +16,6 @@ internal sealed class OpenPops(Func<string, string, bool> isWanted)
 
     public bool Wants([NotNullWhen(true)] PopRecord? record) => record is not null && isWanted(record.Group, record.Topic);
 
-    /// <inheritdoc cref="Add(PopRecord, bool)"/>
     public bool Add(MessageRecord record, bool isSettled) => Add(PopRecord.Of(record), isSettled);
 
     /// <param name="record">A check point or an acknowledgement. Their order doesn't matter, and one may come twice.</param>

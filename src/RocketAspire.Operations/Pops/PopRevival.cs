@@ -26,7 +26,6 @@ internal sealed class PopRevival(OperationContext call, string group)
     private readonly List<(BrokerEndpoint Master, string Id)> _open = [];
     private readonly Dictionary<string, List<BrokerEndpoint>> _masters = [];
 
-    /// <summary>The number of requests that <see cref="ConfirmAsync"/> has yet to confirm.</summary>
     public int OpenCount => _open.Count;
 
     /// <summary>The topics in which a broker may store the retry of a message of that topic.</summary>
@@ -34,8 +33,6 @@ internal sealed class PopRevival(OperationContext call, string group)
         ? [topic]
         : [PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
 
-    /// <summary>Finds the message in its original topic.</summary>
-    /// <exception cref="OperationException">No master has it any more.</exception>
     public async Task<(BrokerEndpoint Master, StoredMessage Message)> FindAsync(StoredMessage message)
     {
         var topic = message.OriginalTopic;

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Operations.Pops;
 
@@ -18,12 +18,15 @@ internal sealed class ReviveQueue(OperationContext call, string broker, (string 
     public async Task<List<PopDelivery>> UnacknowledgedAsync(IEnumerable<DateTimeOffset> outages)
     {
         List<PopDelivery> found = [];
-        var next = 0L;
+        var readUpTo = 0L;
         foreach (var outage in outages.Order())
         {
-            var from = Math.Max(next, await StartBeforeAsync(outage).ConfigureAwait(false));
-            next = Math.Min(settled + 1, await OffsetAtAsync(outage + Margin).ConfigureAwait(false));
-            if (from < next) found.AddRange(await UnacknowledgedAsync(from, next).ConfigureAwait(false));
+            var start = await StartBeforeAsync(outage).ConfigureAwait(false);
+            var end = await OffsetAtAsync(outage + Margin).ConfigureAwait(false);
+            var from = Math.Max(start, readUpTo);
+            var to = Math.Min(end, settled + 1);
+            if (from < to) found.AddRange(await UnacknowledgedBetweenAsync(from, to).ConfigureAwait(false));
+            readUpTo = to;
         }
 
         return found;
@@ -32,21 +35,26 @@ internal sealed class ReviveQueue(OperationContext call, string broker, (string 
     /// <summary>The queue gets no record during an outage, so the record before it shows when it began.</summary>
     private async Task<long> StartBeforeAsync(DateTimeOffset outage)
     {
-        var after = await OffsetAtAsync(outage - Margin).ConfigureAwait(false);
-        var began = await StoredAtAsync(after - 1).ConfigureAwait(false);
-        return began is { } time ? await OffsetAtAsync(time - Margin).ConfigureAwait(false) : after;
+        var firstAfterGap = await OffsetAtAsync(outage - Margin).ConfigureAwait(false);
+        if (await StoredAtAsync(firstAfterGap - 1).ConfigureAwait(false) is not { } began) return firstAfterGap;
+        return await OffsetAtAsync(began - Margin).ConfigureAwait(false);
     }
 
-    private async Task<IEnumerable<PopDelivery>> UnacknowledgedAsync(long from, long to)
+    /// <summary>Takes the check points of this range, and looks for their acknowledgements also around it.</summary>
+    private async Task<IEnumerable<PopDelivery>> UnacknowledgedBetweenAsync(long from, long to)
     {
-        // An acknowledgement follows its check point by a second, unless an outage separates them. Due ones can also change places.
-        var beforeOutage = await ShortlyAfterAsync(to).ConfigureAwait(false);
-        var end = await ShortlyAfterAsync(beforeOutage).ConfigureAwait(false);
+        // Due records can change places.
+        var searchFrom = Math.Max(0, from - Batch);
+        // An acknowledgement follows its check point by a second. The second step passes an outage between them.
+        var searchTo = await ShortlyAfterAsync(to).ConfigureAwait(false);
+        searchTo = await ShortlyAfterAsync(searchTo).ConfigureAwait(false);
         var pops = new OpenPops(static (_, _) => true);
-        await foreach (var record in ReadAsync(Math.Max(0, from - Batch)).TakeWhile(one => one.QueueOffset < end).ConfigureAwait(false))
+        await foreach (var record in ReadAsync(searchFrom).ConfigureAwait(false))
         {
+            if (record.QueueOffset >= searchTo) break;
             var isInRange = record.QueueOffset >= from && record.QueueOffset < to;
-            if (isInRange || !PopRecord.IsCheckPoint(record)) pops.Add(record, isSettled: false);
+            var isAcknowledgement = !PopRecord.IsCheckPoint(record);
+            if (isInRange || isAcknowledgement) pops.Add(record, isSettled: false);
             call.Advance();
         }
 

@@ -25,7 +25,6 @@ internal class BrokerReader(OperationContext call, string address)
     /// <summary>The broker group; null when the caller knows only the address.</summary>
     public string? Group { get; init; }
 
-    /// <summary>How gaps and messages name the node.</summary>
     public string Name { get => field ?? address; init; }
 
     /// <summary>For the offset table and the list of a topic's queues; null takes the connection's timeout.</summary>
@@ -142,7 +141,6 @@ internal class BrokerReader(OperationContext call, string address)
         return kept;
     }
 
-    /// <inheritdoc cref="PullAsync"/>
     /// <exception cref="InvalidDataException">The broker stops handing out messages before the end of the range.</exception>
     public async Task<List<T>> PullAllAsync<T>(QueueRange range, Func<MessageRecord, T> keep)
     {

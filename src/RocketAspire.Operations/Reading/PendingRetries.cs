@@ -36,11 +36,9 @@ internal sealed class PendingRetries(BrokerReader broker, RetryCache cache, stri
     /// <summary>Whether a count that has found a retry among the newest timers leaves the older ones unread.</summary>
     public bool StopsAtFirst { get; init; }
 
-    /// <summary>The topic and the group's retry topics.</summary>
     public static string[] SourcesOf(string topic, string group) =>
         [topic, TopicNames.Retry(group), PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
 
-    /// <summary>Reads how far the broker has delivered its timers and delay levels.</summary>
     public async Task ReadProgressAsync()
     {
         var timers = await TimersAsync(from: 0).ConfigureAwait(false);

@@ -16,6 +16,5 @@ internal sealed record QueueRange(string Topic, int Id, long First, long End)
     /// <summary>The part before an offset.</summary>
     public QueueRange Before(long offset) => this with { End = Math.Min(End, offset) };
 
-    /// <summary>The first messages.</summary>
     public QueueRange Take(long most) => Before(First + most);
 }

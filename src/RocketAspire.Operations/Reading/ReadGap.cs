@@ -29,7 +29,6 @@ internal enum GapReason
 /// <param name="Node">The name or address of the node; null when the gap concerns no single one.</param>
 internal sealed record ReadGap(GapReason Reason, string? Group = null, string? Node = null, Exception? Failure = null)
 {
-    /// <summary>For people only.</summary>
     public string Text => Reason switch
     {
         GapReason.NoBrokerList => $"the name servers don't list the brokers ({Failure?.Message})",

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations.Reading;
 

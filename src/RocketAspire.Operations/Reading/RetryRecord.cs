@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Messages;
 

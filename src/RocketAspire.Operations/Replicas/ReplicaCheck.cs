@@ -31,7 +31,6 @@ internal sealed class ReplicaCheck(TimeProvider time)
         _history.Clear();
     }
 
-    /// <summary>Notes what the leader has just answered.</summary>
     public void NoteLeader(IReadOnlyDictionary<string, string> runtime)
     {
         if (runtime.LogEnd is not { } end) return;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations.Replicas;

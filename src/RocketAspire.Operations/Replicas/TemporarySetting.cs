@@ -1,6 +1,6 @@
 using System.Globalization;
 using RocketAspire.Client;
-using RocketAspire.Remoting;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Operations.Replicas;
 
@@ -22,7 +22,7 @@ internal abstract class TemporarySetting(string address, string key, long origin
 
     public string Original => $"{key}={original}";
 
-    public string RestoreCommand => $"rocketmq broker set {address} {Original}";
+    public string RestoreCommand => $"rocketmq broker set {address} {Shell.Word(Original)}";
 
     public static bool IsSilence(Exception failure) =>
         failure is RemotingConnectException or RemotingSendException or RemotingTimeoutException;

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Operations.Timelines;
 
-/// <summary>A node at one look.</summary>
 /// <param name="Leads">Whether it takes its group's messages, as master or as elected leader.</param>
 /// <param name="Takeover">What a leader of our engine reports about its election.</param>
 internal sealed record SeenNode(string Name, bool Answers, bool Leads = false, Takeover? Takeover = null);

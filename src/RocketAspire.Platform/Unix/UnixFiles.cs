@@ -4,9 +4,6 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RocketAspire.Platform.Unix;
 
-/// <summary>What Linux and macOS have in common.</summary>
-/// <param name="quotaError">The system's EDQUOT.</param>
-/// <param name="openFilesResource">The system's RLIMIT_NOFILE.</param>
 /// <param name="closeOnExec">The system's O_CLOEXEC, which is the same on all its processors.</param>
 [UnsupportedOSPlatform("windows")]
 internal abstract partial class UnixFiles(int quotaError, int openFilesResource, int closeOnExec) : SystemFiles

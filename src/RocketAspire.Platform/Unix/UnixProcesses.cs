@@ -3,9 +3,6 @@ using System.Runtime.InteropServices;
 
 namespace RocketAspire.Platform.Unix;
 
-/// <summary>What Linux and macOS have in common.</summary>
-/// <param name="stopSignal">The system's SIGSTOP.</param>
-/// <param name="continueSignal">The system's SIGCONT.</param>
 internal abstract partial class UnixProcesses(int stopSignal, int continueSignal) : SystemProcesses
 {
     private const int KillSignal = 9;

@@ -1,6 +1,5 @@
 namespace RocketAspire.Platform.Windows;
 
-/// <summary>The names that Windows allows for a file or folder.</summary>
 /// <remarks>Source: https://learn.microsoft.com/windows/win32/fileio/naming-a-file.</remarks>
 internal static class WindowsNames
 {

@@ -3,7 +3,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Records;
@@ -28,7 +27,6 @@ internal sealed class AdoptedCluster
     private readonly List<BrokerSetting> _settings = [];
 
     /// <param name="heap">The options of the brokers' JVMs; null when the user doesn't name them.</param>
-    /// <exception cref="RocketMQSettingException">No plan can describe the nodes.</exception>
     public AdoptedCluster(FoundNodes found, string? heap = null)
     {
         (_found, _nodes) = (found, new(found));
@@ -70,7 +68,6 @@ internal sealed class AdoptedCluster
 
     public ClusterRecord Record { get; }
 
-    /// <summary>What the calls of <see cref="AppHostLines"/> describe.</summary>
     public ClusterPlan Plan { get; }
 
     /// <summary>What neither the record nor the calls express.</summary>

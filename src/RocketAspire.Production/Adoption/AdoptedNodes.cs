@@ -2,7 +2,6 @@ using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
@@ -18,7 +17,6 @@ internal sealed class AdoptedNodes
 
     private readonly FoundNodes _found;
 
-    /// <exception cref="RocketMQSettingException">The nodes are not one whole cluster.</exception>
     public AdoptedNodes(FoundNodes found)
     {
         _found = found;
@@ -48,7 +46,6 @@ internal sealed class AdoptedNodes
     /// <summary>The keys of the brokers' secrets. Their values are in no record.</summary>
     public SortedSet<string> Secrets { get; } = new(StringComparer.Ordinal);
 
-    /// <inheritdoc cref="ClusterRecord.Homes"/>
     public Dictionary<string, string> Homes { get; } = new(StringComparer.Ordinal);
 
     private void AddGroup(string name, List<(FoundNode Found, BrokerNode Node)> nodes)

@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Adoption;
 
-/// <summary>A broker or name server that was set up by hand.</summary>
 /// <param name="Label">What messages call it: its file or its address.</param>
 /// <param name="Host">The address or name of its machine.</param>
 internal sealed record FoundNode(string Label, string Host, PropertiesFile Settings);
@@ -27,7 +26,6 @@ internal sealed class FoundNodes
     public static string[] AddressesIn(string? list) =>
         (list ?? "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <exception cref="RocketMQSettingException">The text names no supported release.</exception>
     public static ApacheRelease? ReleaseOf(string? text)
     {
         if (text is null) return null;
@@ -40,7 +38,6 @@ internal sealed class FoundNodes
     /// <param name="problem">Ends with the way out.</param>
     public void Refuse(string subject, string problem) => _problems.Add((subject, problem));
 
-    /// <exception cref="RocketMQSettingException">There was a refusal.</exception>
     public void ThrowIfRefused()
     {
         var problems = _problems.Distinct().GroupBy(static one => one.Text, static one => one.Subject)

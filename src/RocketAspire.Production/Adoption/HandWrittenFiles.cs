@@ -2,12 +2,10 @@ using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Adoption;
 
-/// <summary>Finds the nodes of a stopped cluster in its hand-written settings files.</summary>
 internal sealed class HandWrittenFiles
 {
     private const string OrAsk = "or adopt the running cluster with --name-servers";
@@ -18,7 +16,6 @@ internal sealed class HandWrittenFiles
     private HandWrittenFiles(string folder, ApacheRelease? release) => (_folder, _found) = (folder, new() { Release = release });
 
     /// <param name="release">The release that the cluster runs; null when the user doesn't name it.</param>
-    /// <exception cref="RocketMQSettingException">The folder has no broker, or the release isn't supported.</exception>
     public static FoundNodes Read(string folder, string? release) =>
         new HandWrittenFiles(Path.GetFullPath(folder), FoundNodes.ReleaseOf(release)).ReadAll();
 

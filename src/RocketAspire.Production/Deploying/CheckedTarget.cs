@@ -35,7 +35,6 @@ internal abstract class CheckedTarget
     protected RocketMQSettingException NoLongerEmpty() =>
         new($"{Place} no longer confirms that it holds no message, so its nodes stay as they are; deploy again");
 
-    /// <inheritdoc cref="RestartCommand"/>
     protected RocketMQSettingException MustRestart(IEnumerable<string> nodes, string before, string options) => new(
         $"{string.Join(", ", nodes)} of {Cluster.Name} must restart for this publish, so no service was deployed; "
         + $"{RestartCommand(before, options)}, and deploy again");

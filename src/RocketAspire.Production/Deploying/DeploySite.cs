@@ -1,18 +1,14 @@
-using RocketAspire.Hosting;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Deploying;
 
-/// <summary>What a Compose project or a namespace has.</summary>
-/// <param name="HasCluster">Whether it has nodes or volumes.</param>
 /// <param name="Owner">The mark of the application that has deployed there; null when none has.</param>
 internal sealed record SiteState(bool HasCluster, string? Owner)
 {
     /// <summary>Null without accounts, and when only volumes are left.</summary>
     public string? NodesSecret { get; init; }
 
-    /// <summary>How many name servers and brokers run and are healthy.</summary>
     public int HealthyNodes { get; init; }
 }
 
@@ -30,7 +26,6 @@ internal abstract class DeploySite
 
     /// <param name="project">The Compose project, or the namespace.</param>
     /// <returns>Null when this pipeline isn't meant to reach the cluster, because it deploys only the services.</returns>
-    /// <exception cref="RocketMQSettingException">The site doesn't answer.</exception>
     public abstract Task<SiteState?> ReadAsync(string project);
 
     /// <summary>Whether the site confirms that no volume of the folder's cluster holds a message. Each doubt counts as no.</summary>

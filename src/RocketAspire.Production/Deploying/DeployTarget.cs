@@ -16,7 +16,6 @@ internal abstract class DeployTarget(DeployedCluster cluster)
 
     public DeployedCluster Cluster => cluster;
 
-    /// <summary>Names the Compose project or the namespace.</summary>
     public abstract string Place { get; }
 
     /// <summary>Ends the advice to give the cluster another project or namespace. A record would bind it to the present one.</summary>
@@ -57,9 +56,18 @@ internal abstract class DeployTarget(DeployedCluster cluster)
         return context.ShowAsync(title, report => RunSetupAsync(context, keepsRights: false, report));
     }
 
-    /// <summary>Runs <c>setup.sh</c> to its end.</summary>
     /// <param name="onLine">Gets each line of its output, also when it fails.</param>
     protected abstract Task RunSetupAsync(IDeployContext context, bool keepsRights, Func<string, Task> onLine);
+
+    /// <param name="advice">How this application gets a place of its own.</param>
+    /// <param name="marking">The commands that mark the place as this application's.</param>
+    protected void DemandOwnMark(string? owner, string advice, string marking)
+    {
+        if (owner is null || cluster.Application.Owns(owner)) return;
+        var message = $"{Place} belongs to {owner}; {advice}";
+        if (cluster.Application.HasEnvironmentOf(owner)) message += $". If you have renamed the AppHost, run {marking}";
+        throw new RocketMQSettingException(message);
+    }
 
     /// <summary>A cluster that exists has secrets already. Only a folder that knows it may add one, for a new service.</summary>
     protected void DemandKnownSecrets()
@@ -91,7 +99,6 @@ internal abstract class DeployTarget(DeployedCluster cluster)
 
     /// <summary>The rules that protect a cluster's data need its record, so only a folder with that record may change its nodes.</summary>
     /// <param name="found">The nodes that the target has, with their revisions where it knows them.</param>
-    /// <param name="nameOf">The name of a node at the target.</param>
     protected void DemandKnownNodes(IEnumerable<(string Name, string? Revision)> found, Func<RecordedNode, string> nameOf)
     {
         var formerNodes = cluster.Former.Record?.Nodes ?? [];

@@ -1,14 +1,11 @@
-using RocketAspire.Hosting;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Deploying;
 
-/// <summary>The folder of a cluster in one Aspire environment.</summary>
 /// <param name="Claims">Whether its record is to name the environment.</param>
 internal sealed record EnvironmentFolder(FormerFolder Folder, bool Claims)
 {
-    /// <inheritdoc cref="PublishRequest.UsualProject"/>
     public string? UsualProject { get; init; }
 
     /// <summary>The folder of another environment, beside which this one is new.</summary>
@@ -45,7 +42,6 @@ internal sealed class EnvironmentFolders(string path, DeployedApplication applic
 
     /// <param name="givenProject">The Compose project or the namespace that this environment's settings name.</param>
     /// <param name="readTarget">Tells what this environment's target has in a project; null when that isn't known.</param>
-    /// <exception cref="RocketMQSettingException">A folder or the target can't be read.</exception>
     public async Task<EnvironmentFolder> ChooseAsync(string? givenProject, Func<string?, Task<SiteState?>> readTarget)
     {
         var own = FormerFolder.Open(OwnPath);
@@ -122,7 +118,7 @@ internal sealed class EnvironmentFolders(string path, DeployedApplication applic
         var isUsedOnlyByOthers = users.Count > 0 && !users.Contains(application.Environment);
         if (isUsedOnlyByOthers) return null;
 
-        // Nothing settles it. A released pipeline takes its files from this folder, and would ship outdated ones.
+        // Nothing settles it. A pipeline may take its files from this folder, and would ship outdated ones.
         if (isLikelyOwn || folder.Secrets.Count == 0) return borrowed;
         var warning = $"the record in {path} names no environment, so {application.Environment} has used its secrets; add the line "
             + $"'{RecordFile.EnvironmentMark}NAME' with the name of the folder's owner to {RecordFile.Name}";

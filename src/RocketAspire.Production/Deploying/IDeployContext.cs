@@ -1,13 +1,10 @@
-using RocketAspire.Hosting;
 using RocketAspire.Production.Programs;
 
 namespace RocketAspire.Production.Deploying;
 
-/// <summary>The Compose project in which one of the application's environments has its services.</summary>
 /// <param name="Environment">The name of that environment's resource.</param>
 internal sealed record ServicesProject(string Environment, string Name);
 
-/// <summary>The Helm release in which one of the application's environments has its services.</summary>
 /// <param name="Name">Null when it is named after the deployment's environment, such as <c>production</c>.</param>
 internal sealed record ServicesRelease(string Namespace, string? Name);
 
@@ -23,18 +20,15 @@ internal interface IDeployContext
 
     IEnumerable<ServicesProject> ComposeProjects { get; }
 
-    /// <summary>The folders into which the services' files are published.</summary>
     IEnumerable<string> ServicesFolders { get; }
 
     /// <summary>Null when Helm uses kubectl's current context.</summary>
-    /// <exception cref="RocketMQSettingException">It isn't known.</exception>
     string? KubeConfig { get; }
 
     /// <summary>Returns <c>docker</c> or <c>podman</c>.</summary>
     Task<string> ContainerEngineAsync();
 
     /// <returns>Null while a parameter that names one has no value.</returns>
-    /// <exception cref="RocketMQSettingException">They aren't known.</exception>
     Task<IReadOnlyList<ServicesRelease>?> HelmReleasesAsync();
 
     void Warn(string line);

@@ -1,3 +1,5 @@
+using RocketAspire.Production.Publishing;
+
 namespace RocketAspire.Production.Deploying;
 
 /// <summary>Keeps a cluster's secrets out of what Helm and git take from the application's output folder.</summary>
@@ -27,11 +29,11 @@ internal static class IgnoreRules
         var file = Path.Combine(output, fileName);
         lock (Gate)
         {
-            var text = File.Exists(file) ? File.ReadAllText(file) : "";
+            var (text, encoding) = UserText.Read(file);
             if (text.Split('\n', StringSplitOptions.TrimEntries).Contains(rule)) return;
             var separator = text.Length == 0 || text.EndsWith('\n') ? "" : "\n";
             Directory.CreateDirectory(output);
-            File.WriteAllText(file, $"{text}{separator}{rule}\n");
+            File.WriteAllBytes(file, encoding.GetBytes($"{text}{separator}{rule}\n"));
         }
     }
 }

@@ -1,14 +1,14 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Hosting;
 using RocketAspire.Operations;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Production.Failures;
 
-/// <summary>Turns a failure into one line, the cause and the next step, with an exit code.</summary>
 internal static partial class FailureText
 {
     private const string UsualPort = "use the name server's port, 9876 by default";
@@ -75,7 +75,8 @@ internal static partial class FailureText
             Refusals.NotAcknowledged => (ToolExit.Failed, "see rocketmq doctor before you send it again"),
             _ => (ToolExit.Failed, null),
         };
-        advice = refused.Nearest is { } near ? $"did you mean {near}?" : advice is null ? null : refused.Fill(advice);
+        if (advice is not null) advice = string.Format(CultureInfo.InvariantCulture, advice, [.. refused.Values.Select(Shell.Word)]);
+        if (refused.Nearest is { } near) advice = $"did you mean {near}?";
         return new(code, Line(refused.Message, advice));
     }
 

@@ -3,10 +3,23 @@ namespace RocketAspire.Production.Failures;
 /// <summary>Ends a command with one line for its user: the cause and the next step.</summary>
 internal class ToolException(int exitCode, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>See <see cref="ToolExit"/>.</summary>
     public int ExitCode { get; } = exitCode;
 
     public static ToolException WrongArgument(string message) => new(ToolExit.WrongArguments, message);
 
     public static ToolException NotFound(string message) => new(ToolExit.NotFound, message);
+
+    /// <returns>Null when the step succeeds; otherwise the message of its <see cref="ToolException"/>.</returns>
+    public static async Task<string?> WhyFailedAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return null;
+        }
+        catch (ToolException e)
+        {
+            return e.Message;
+        }
+    }
 }

@@ -1,6 +1,5 @@
 namespace RocketAspire.Production.Failures;
 
-/// <summary>The exit codes, as docs/tool.md lists them.</summary>
 internal static class ToolExit
 {
     public const int Success = 0;

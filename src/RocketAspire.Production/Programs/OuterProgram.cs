@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using RocketAspire.Hosting;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Production.Programs;
 
@@ -10,13 +11,11 @@ namespace RocketAspire.Production.Programs;
 internal delegate Task<ProgramAnswer> CommandRunner(IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token);
 
 /// <summary>A program that reaches nodes, such as docker, kubectl or ssh, with its first arguments.</summary>
-/// <param name="Limit">How long one call may take.</param>
 internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
 {
     /// <summary>Ends the program.</summary>
     public CancellationToken Token { get; init; }
 
-    /// <summary>Gets each line of the output while the program runs.</summary>
     public Func<string, Task>? OnLine { get; init; }
 
     /// <summary>Whether the processes that the program has started go on when it is ended.</summary>
@@ -29,10 +28,11 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
 
     public OuterProgram With(params IEnumerable<string> arguments) => this with { Words = [.. Words, .. arguments] };
 
-    public override string ToString() => string.Join(' ', Words.Select(static word => word.Contains(' ') ? $"\"{word}\"" : word));
+    /// <summary>The command as the user can paste it.</summary>
+    public override string ToString() => string.Join(' ', Words.Select(Shell.Word));
 
-    /// <summary>The whole command as one argument for bash and PowerShell, such as the value of <c>--with</c>.</summary>
-    public string AsArgument() => ToString().Contains('"') ? $"'{this}'" : $"\"{this}\"";
+    /// <summary>The whole command as the value of <c>--with</c>, in which double quotes keep a word with blanks together.</summary>
+    public string AsArgument() => Shell.Word(string.Join(' ', Words.Select(static word => word.Contains(' ') ? $"\"{word}\"" : word)));
 
     /// <summary>Runs the program. A failure, a missing program and a timeout are answers too.</summary>
     public async Task<ProgramAnswer> AskAsync(params IEnumerable<string> arguments)
@@ -50,8 +50,6 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
         }
     }
 
-    /// <returns>What the program wrote to its output.</returns>
-    /// <exception cref="RocketMQSettingException">It failed; the message has its last lines.</exception>
     public async Task<string> DemandAsync(params IReadOnlyList<string> arguments)
     {
         var answer = await AskAsync(arguments).ConfigureAwait(false);

@@ -1,11 +1,9 @@
 namespace RocketAspire.Production.Programs;
 
-/// <summary>What an <see cref="OuterProgram"/> has answered.</summary>
 internal sealed record ProgramAnswer(int ExitCode, string Output, string Error)
 {
     public bool IsGood => ExitCode == 0;
 
-    /// <summary>Whether the machine lacks the program.</summary>
     public bool IsMissing { get; private init; }
 
     /// <summary>Why the system hasn't started the program; null unless <see cref="IsMissing"/>.</summary>

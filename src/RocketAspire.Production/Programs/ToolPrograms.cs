@@ -8,7 +8,6 @@ namespace RocketAspire.Production.Programs;
 internal static partial class ToolPrograms
 {
     /// <summary>Splits at blanks. Double quotes keep a word with blanks together.</summary>
-    /// <exception cref="ToolException">The line is empty.</exception>
     public static OuterProgram Parse(string line, TimeSpan limit)
     {
         var words = Word().Matches(line).Select(static word => word.Value.Replace("\"", "", StringComparison.Ordinal)).ToList();
@@ -17,8 +16,6 @@ internal static partial class ToolPrograms
         return new(words, limit) { KeepsChildren = true };
     }
 
-    /// <returns>What the program wrote to its output.</returns>
-    /// <exception cref="ToolException">It failed; the message has its last lines.</exception>
     public static async Task<string> RunAsync(this OuterProgram program, CancellationToken token)
     {
         var answer = await (program with { Token = token }).AskAsync();
@@ -29,7 +26,6 @@ internal static partial class ToolPrograms
         throw new ToolException(ToolExit.Failed, $"{program} ended with {answer.ExitCode}: {string.Join("; ", last)}");
     }
 
-    /// <exception cref="ToolException">The machine lacks the program.</exception>
     public static Process Start(this OuterProgram program, bool keepsInput = false) =>
         program.TryStart(keepsInput) ?? throw Missing(program);
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;

@@ -1,10 +1,8 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>A port that a node opens.</summary>
-/// <param name="What">What it is for, in a few words.</param>
 /// <param name="PeersOnly">Whether only nodes of the same group connect to it.</param>
 internal sealed record NodePort(int Port, string What, bool PeersOnly);
 
@@ -13,12 +11,7 @@ internal sealed record NodePort(int Port, string What, bool PeersOnly);
 /// don't change them.
 /// </summary>
 /// <param name="Group">Its group; null for a name server.</param>
-/// <param name="Host">The address that others find it at.</param>
 /// <param name="Role">As people call it: <c>NAMESRV</c>, <c>SYNC_MASTER</c>, <c>DLEDGER n0</c>.</param>
-/// <param name="FileName">What its file is called.</param>
-/// <param name="Conf">What its file holds.</param>
-/// <param name="Port">The port it listens on.</param>
-/// <param name="Ports">Each port it opens, that one among them.</param>
 internal sealed record NodeFile(
     string Name,
     string? Group,
@@ -56,7 +49,6 @@ internal sealed record NodeFile(
     /// <summary>The folders that it writes its data to, each with its setting. A commit log can lie on several disks.</summary>
     public IEnumerable<(string Key, string Folder)> Stores => StoresOf(Conf);
 
-    /// <inheritdoc cref="Stores"/>
     public static IEnumerable<(string Key, string Folder)> StoresOf(PropertiesFile conf) =>
         from key in StoreKeys.Concat(FileKeys)
         from path in conf.Get(key)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? []

@@ -1,4 +1,3 @@
-using System.Text;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Platform;
@@ -19,7 +18,6 @@ internal sealed class OutputFolder
     private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Runnable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
     private static readonly string[] GitFiles = [".gitignore", ".gitattributes"];
 
     private readonly string _shown;
@@ -38,19 +36,10 @@ internal sealed class OutputFolder
             if (File.Exists(_path)) throw new RocketMQSettingException($"{shown}: is a file");
             var former = File.Exists(At(ListName)) ? FormerFolder.ReadText(At(ListName)).Split('\n') : folder.UnlistedFiles;
             if (former is null && !IsEmpty(_path)) throw NotOurs(shown);
-            var merged = GitFiles.Aggregate(PublishedSecrets.WithOwnVariables(_path, [.. files]), WithFormerLines);
-            // The record goes last: after a crash, the next publish begins with the same nodes again.
-            _files = [.. merged.Append(new(ListName, string.Concat(files.Select(static file => file.Path + "\n"))))
-                .OrderBy(static file => file.Path == RecordFile.Name)];
-            string[] ours = [.. former ?? [], .. GitFiles, ListName, RecordFile.Name, PublishedSecrets.FileName(PublishTarget.Compose)];
-            var usersFile = Array.Find(_files, file => !ours.Contains(file.Path) && File.Exists(At(file.Path)) && !IsThere(file));
-            if (usersFile is not null)
-            {
-                throw new RocketMQSettingException(
-                    $"{shown}: no earlier publish wrote its {usersFile.Path}; nothing is overwritten: move this file");
-            }
-
-            _removed = [.. (former ?? []).Except(_files.Select(static file => file.Path)).Where(IsInside)];
+            _files = FilesToWrite(files);
+            RefuseUsersFiles(former ?? []);
+            var written = _files.Select(static file => file.Path);
+            _removed = [.. (former ?? []).Except(written).Where(IsInside)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -77,7 +66,7 @@ internal sealed class OutputFolder
             // Neither other users nor git may see the copies of secrets in it.
             SystemFiles.Current.CreatePrivateFolder(staging);
             File.WriteAllText(Path.Combine(staging, ".gitignore"), "*\n");
-            var changed = Array.FindAll(_files, file => !IsThere(file));
+            var changed = Array.FindAll(_files, file => !IsUpToDate(file));
             foreach (var file in changed) Fill(Path.Combine(staging, "new", file.Path), file);
             foreach (var file in changed) Exchange(file.Path, Path.Combine(staging, "new", file.Path), undo);
             foreach (var name in _removed) Exchange(name, null, undo);
@@ -97,8 +86,8 @@ internal sealed class OutputFolder
     private static void Fill(string path, PublishedFile file)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        if (file.IsPrivate) SystemFiles.Current.WritePrivateText(path, file.Text);
-        else File.WriteAllText(path, file.Text, Utf8);
+        using (var stream = file.IsPrivate ? SystemFiles.Current.CreatePrivateFile(path) : File.Create(path))
+            stream.Write(file.ToBytes());
         SetMode(path, file);
     }
 
@@ -111,10 +100,7 @@ internal sealed class OutputFolder
         return file.IsExecutable ? Readable | Runnable : Readable;
     }
 
-    private static void Remove(string folder) => Try(() =>
-    {
-        if (Directory.Exists(folder)) SystemFiles.Current.DeleteFolder(folder);
-    });
+    private static void Remove(string folder) => Try(() => SystemFiles.Current.DeleteFolder(folder));
 
     private static void Try(Action cleanUp)
     {
@@ -128,12 +114,33 @@ internal sealed class OutputFolder
         }
     }
 
+    private PublishedFile[] FilesToWrite(IReadOnlyList<PublishedFile> published)
+    {
+        var files = PublishedSecrets.WithOwnVariables(_path, [.. published]);
+        foreach (var name in GitFiles) files = WithFormerLines(files, name);
+        var list = new PublishedFile(ListName, string.Concat(published.Select(static file => file.Path + "\n")));
+        // The record goes last: after a crash, the next publish begins with the same nodes again.
+        return [.. files.Append(list).OrderBy(static file => file.Path == RecordFile.Name)];
+    }
+
+    private void RefuseUsersFiles(IReadOnlyList<string> former)
+    {
+        string[] ours = [.. former, .. GitFiles, ListName, RecordFile.Name, PublishedSecrets.FileName(PublishTarget.Compose)];
+        foreach (var file in _files)
+        {
+            var isUsers = !ours.Contains(file.Path) && File.Exists(At(file.Path));
+            if (!isUsers || IsUpToDate(file)) continue;
+            throw new RocketMQSettingException(
+                $"{_shown}: no earlier publish wrote its {file.Path}; nothing is overwritten: move this file");
+        }
+    }
+
     private string At(string name) => Path.Combine(_path, name);
 
     private static bool IsInside(string name) => name.Length > 0 && !Path.IsPathRooted(name) && !name.Split('/', '\\').Contains("..");
 
-    private bool IsThere(PublishedFile file) =>
-        File.Exists(At(file.Path)) && File.ReadAllBytes(At(file.Path)).AsSpan().SequenceEqual(Utf8.GetBytes(file.Text));
+    private bool IsUpToDate(PublishedFile file) =>
+        File.Exists(At(file.Path)) && File.ReadAllBytes(At(file.Path)).AsSpan().SequenceEqual(file.ToBytes());
 
     private RocketMQSettingException Failure(Exception e) => new($"{_shown}: can't be written: {e.Message.ReplaceLineEndings(" ")}");
 
@@ -168,10 +175,10 @@ internal sealed class OutputFolder
     private PublishedFile[] WithFormerLines(PublishedFile[] files, string name)
     {
         if (!File.Exists(At(name))) return files;
-        var former = File.ReadAllLines(At(name));
+        var former = UserText.Read(At(name));
         var added = files.Where(file => file.Path == name).SelectMany(file => file.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         // The last line wins in both files, so the user's come last.
-        var text = string.Concat(added.Except(former).Concat(former).Select(static line => line + "\n"));
-        return [.. files.Where(file => file.Path != name), new(name, text)];
+        var text = string.Concat(added.Except(former.Lines).Select(static line => line + "\n"));
+        return [.. files.Where(file => file.Path != name), new(name, text) { KeptLines = former.BytesOf(former.Lines) }];
     }
 }

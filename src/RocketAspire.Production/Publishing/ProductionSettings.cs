@@ -1,7 +1,6 @@
 using System.Globalization;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 

@@ -1,7 +1,5 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Production.Publishing.Records;
 
@@ -17,7 +15,6 @@ internal sealed class Publication
     public const string RevisionVariable = "ROCKETMQ_REVISION";
 
     /// <param name="fileOf">The name of a broker's settings file.</param>
-    /// <exception cref="RocketMQSettingException">An account can't be published.</exception>
     public Publication(ClusterPlan plan, ClusterTopology topology, PublishRequest request, PublishedTls? tls, Func<BrokerNode,
         string> fileOf)
     {
@@ -71,7 +68,6 @@ internal sealed class Publication
     public string ProxySettings(int portOffset, int metricsPort, string? remotingHost = null) =>
         ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost ?? Request.ProxyAddress, Tls?.Server);
 
-    /// <summary>The files beside each format's own.</summary>
     /// <param name="ofFormat">Git must ignore the private ones.</param>
     public IEnumerable<PublishedFile> CommonFiles(IEnumerable<PublishedFile> ofFormat)
     {

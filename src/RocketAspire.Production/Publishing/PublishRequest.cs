@@ -3,18 +3,14 @@ using System.Net;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>A request to publish the cluster instead of running it.</summary>
-/// <param name="OutputPath">The folder to write, as the user gave it.</param>
 /// <param name="Hosts">IPv4 addresses; empty unless for hosts.</param>
 /// <param name="AdvertisedHost">The address told to clients, for compose; null: that of each container.</param>
-/// <param name="PortOffset">Added to each port.</param>
 internal sealed record PublishRequest(
     PublishTarget Target,
     string OutputPath,
@@ -23,13 +19,11 @@ internal sealed record PublishRequest(
     int PortOffset
 )
 {
-    /// <summary>Images and heaps.</summary>
     public ContainerSettings Containers { get; init; } = new();
 
     /// <summary>Whether the user leaves the proxy out, or the published cluster has none.</summary>
     public bool WithoutProxy { get; init; }
 
-    /// <summary>The folder that the files go to.</summary>
     public FormerFolder Former { get; private init; } = FormerFolder.None;
 
     /// <summary>The variables of the secrets that the user didn't choose for this publish.</summary>
@@ -44,7 +38,6 @@ internal sealed record PublishRequest(
     /// <summary>The release that runs of the AppHost use or imitate, and what chose it; null: the embedded engine as it is.</summary>
     public (string Release, string By)? Tried { get; init; }
 
-    /// <summary>The hosts that the user has chosen, by node.</summary>
     public IReadOnlyDictionary<string, string> NodeHosts { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The new address of each host that this publish replaces.</summary>
@@ -70,7 +63,6 @@ internal sealed record PublishRequest(
     /// <summary>The Compose project for a folder whose name must not decide it.</summary>
     public string? UsualProject { get; init; }
 
-    /// <inheritdoc cref="ClusterRecord.Environment"/>
     public string? Environment { get; init; }
 
     /// <summary>Whether the containers of Compose carry their settings and scripts, instead of mounting them from the folder.</summary>
@@ -100,7 +92,6 @@ internal sealed record PublishRequest(
     public ApacheRelease? Release =>
         Target == PublishTarget.Hosts && Containers.ImageTag is null ? null : ApacheRelease.OfImage(Containers.FullImage);
 
-    /// <summary>Where the cluster is to run in Kubernetes.</summary>
     public string Namespace { get; init; } = "rocketmq";
 
     /// <summary>The Compose project or the namespace that the user has chosen for this publish.</summary>
@@ -121,11 +112,9 @@ internal sealed record PublishRequest(
         _ => null,
     };
 
-    /// <summary>As the user wrote it, for messages.</summary>
     public string Shown => "--publish " + RocketMQSettings.PublishTargets[(int)Target];
 
     /// <returns>Null when the cluster is to run.</returns>
-    /// <exception cref="RocketMQSettingException">The settings don't go together.</exception>
     public static PublishRequest? From(RocketMQSettings settings)
     {
         if (settings.Publish is not { } name)
@@ -163,7 +152,6 @@ internal sealed record PublishRequest(
     /// <param name="usual">The target when the settings name none.</param>
     /// <param name="cluster">The name of its resource, which becomes its folder and its namespace.</param>
     /// <param name="portOffset">Added to each port beside that of the settings: clusters of one machine need different ports.</param>
-    /// <exception cref="RocketMQSettingException">The settings don't go together.</exception>
     public static PublishRequest BesideApplication(RocketMQSettings settings, PublishTarget usual, string cluster, int portOffset)
     {
         var target = settings switch
@@ -189,7 +177,6 @@ internal sealed record PublishRequest(
         Target == PublishTarget.Compose ? this with { PortOffset = PortOffset + others * PortBlock.Step } : this;
 
     /// <summary>Takes the release, hosts, ports and resources that the user leaves open from the cluster that the folder has.</summary>
-    /// <exception cref="RocketMQSettingException">The folder has another kind of cluster, or hosts are missing.</exception>
     public PublishRequest Into(FormerFolder folder)
     {
         RenewalRules.CheckKind(Target, folder.Record);
@@ -272,16 +259,16 @@ internal sealed record PublishRequest(
         Containers = settings.Containers,
         WithoutProxy = settings.WithoutProxy,
         Given = settings.Given,
-        NodeHosts = settings.Get(ClusterOptions.NodeHosts) ?? NodeHosts,
-        ReplacedHosts = settings.Get(ClusterOptions.ReplaceHost) ?? ReplacedHosts,
-        Accounts = settings.Get(ClusterOptions.Accounts),
-        Drained = settings.Get(ClusterOptions.Drained) ?? [],
-        Namespace = settings.Get(ClusterOptions.KubernetesNamespace) ?? Namespace,
-        SharesMachines = Target == PublishTarget.Kubernetes && settings.Get(ClusterOptions.SharedMachines) == true,
-        ClaimSize = settings.Get(ClusterOptions.ClaimSize),
-        ClaimClass = settings.Get(ClusterOptions.ClaimClass),
-        BrokerCpus = settings.Get(ClusterOptions.BrokerCpus),
-        ProxyAddress = Target == PublishTarget.Kubernetes ? UnlessNone(settings.Get(ClusterOptions.ProxyAddress)) : null,
+        NodeHosts = settings.NodeHosts ?? NodeHosts,
+        ReplacedHosts = settings.ReplacedHosts ?? ReplacedHosts,
+        Accounts = settings.Accounts,
+        Drained = settings.Drained,
+        Namespace = settings.KubernetesNamespace ?? Namespace,
+        SharesMachines = Target == PublishTarget.Kubernetes && settings.SharesMachines,
+        ClaimSize = settings.ClaimSize,
+        ClaimClass = settings.ClaimClass,
+        BrokerCpus = settings.BrokerCpus,
+        ProxyAddress = Target == PublishTarget.Kubernetes ? UnlessNone(settings.ProxyAddress) : null,
     };
 
     private static string? UnlessNone(string? host) => "none".Equals(host, StringComparison.OrdinalIgnoreCase) ? null : host;

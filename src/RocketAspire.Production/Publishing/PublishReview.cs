@@ -1,14 +1,12 @@
+using RocketAspire.Clusters.Engines;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>Compares a cluster that is to be published with what its release can do, and with a local run.</summary>
 internal static class PublishReview
 {
     /// <summary>The releases that docs/versions.md lists as tested.</summary>
@@ -28,7 +26,6 @@ internal static class PublishReview
         return null;
     }
 
-    /// <summary>The lines of the summary about release, accounts, TLS and differences from a local run.</summary>
     public static IEnumerable<string> Notes(Publication cluster) =>
         [.. Release(cluster), .. Defects(cluster), .. AccountNotes.Of(cluster), .. Tls(cluster),
             .. Differences(cluster).Select(static one => "unlike in development: " + one)];

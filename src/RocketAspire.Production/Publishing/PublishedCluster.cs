@@ -2,7 +2,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Production.Publishing.Hosts;
@@ -11,9 +10,7 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>The files of a published cluster, in memory.</summary>
 /// <param name="Files">Every file, in a fixed order: the same cluster gives the same bytes.</param>
-/// <param name="Summary">What was written, a few lines.</param>
 /// <param name="NextStep">What to do with it; <c>{folder}</c> stands for where it is.</param>
 internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IReadOnlyList<string> Summary, string NextStep)
 {
@@ -26,7 +23,6 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>The <see cref="NextStep"/> of a cluster that has never run.</summary>
     public string FirstStep { get; private init; } = "";
 
-    /// <summary>The content of the secrets file.</summary>
     public IReadOnlyList<(string Name, string Value)> Secrets { get; private init; } = [];
 
     /// <summary>The Job that sets the cluster up; null unless on Kubernetes, and when nothing is declared.</summary>
@@ -35,7 +31,6 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>The environment that alone knows these names; null when they are addresses, which all clients reach.</summary>
     public PublishTarget? KnownIn { get; init; }
 
-    /// <summary>The lines of the summary about accounts, differences from a local run, and settings.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>Where those clients find the proxy for gRPC; null without one.</summary>
@@ -44,9 +39,6 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>Where they find its remoting port; null when they can't reach one.</summary>
     public string? ProxyRemoting { get; init; }
 
-    /// <exception cref="RocketMQSettingException">
-    /// The plan could not work, not there, or not on the data of the folder's cluster.
-    /// </exception>
     public static PublishedCluster Make(PublishRequest request, ClusterPlan plan)
     {
         AccountChoice.CheckSettings(plan);
@@ -83,9 +75,6 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     }
 
     /// <summary>Places the nodes, and gives them the settings of production and those that bind them to their data.</summary>
-    /// <exception cref="RocketMQSettingException">
-    /// The plan could not work, not there, or not on the data of the folder's cluster.
-    /// </exception>
     public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request, bool keepsRetention = true)
     {
         CheckHosts(request);

@@ -1,15 +1,13 @@
 using RocketAspire.Hosting;
+using RocketAspire.Platform;
 using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>Puts published clusters on the disk and tells what they are and what comes next.</summary>
 internal static class PublishedOutput
 {
     /// <param name="shown">The folder as the user gave it, for messages.</param>
-    /// <param name="folder">Its full path.</param>
     /// <param name="clusters">Each with its name, and with the step that makes its files for a folder.</param>
-    /// <param name="output">Receives what was written.</param>
     /// <exception cref="RocketMQSettingException">A cluster is refused, or the folder can't be used; nothing was written.</exception>
     public static void Write(
         string shown,
@@ -68,11 +66,10 @@ internal static class PublishedOutput
         return own;
     }
 
-    /// <summary>Quotes a path with blanks, in a way that bash, PowerShell and cmd understand.</summary>
     private static string WithFolder(string word, string folder)
     {
-        var filled = word.Replace("{folder}", folder, StringComparison.Ordinal);
-        if (!filled.Contains(' ', StringComparison.Ordinal)) return filled;
-        return filled.EndsWith(',') ? $"\"{filled[..^1]}\"," : $"\"{filled}\"";
+        if (!word.Contains("{folder}", StringComparison.Ordinal)) return word;
+        var path = word.TrimEnd(',');
+        return Shell.Word(path.Replace("{folder}", folder, StringComparison.Ordinal)) + word[path.Length..];
     }
 }

@@ -1,12 +1,11 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Production.Publishing;
 
@@ -30,7 +29,6 @@ internal sealed class PublishedSecrets
     private readonly HashSet<string> _fromParameters;
 
     /// <param name="fileOf">The name of a broker's settings file.</param>
-    /// <exception cref="RocketMQSettingException">An account can't be written to an environment file.</exception>
     public PublishedSecrets(ClusterPlan plan, ClusterTopology topology, Func<BrokerNode, string> fileOf)
         : this(plan.SecretSettings, topology, fileOf, topology.Access?.Nodes ?? HandWrittenAccount(topology))
     {
@@ -38,7 +36,6 @@ internal sealed class PublishedSecrets
 
     /// <param name="fromParameters">The keys whose values come from secret parameters.</param>
     /// <param name="fileOf">The name of a broker's settings file.</param>
-    /// <param name="nodes">The account with which the nodes sign.</param>
     public PublishedSecrets(
         IEnumerable<string> fromParameters, ClusterTopology topology, Func<BrokerNode, string> fileOf, AclCredentials? nodes)
     {
@@ -85,14 +82,16 @@ internal sealed class PublishedSecrets
         if (!File.Exists(Path.Combine(folder, name))) return files;
         var written = files.FirstOrDefault(file => file.Path == name);
         var generated = files.FirstOrDefault(static file => file.Path == FileName(PublishTarget.Hosts)) ?? written;
-        var own = string.Concat(
-            from line in File.ReadAllLines(Path.Combine(folder, name))
+        var former = UserText.Read(Path.Combine(folder, name));
+        var own = former.BytesOf(
+            from line in former.Lines
             let variable = SecretsFile.NameOf(line)
             where variable is not (KeyVariable or SecretVariable or SettingsVariable or FormerKeyVariable or FormerSecretVariable)
                 && !line.StartsWith(SecretsFile.PublishedMark, StringComparison.Ordinal)
                 && !("\n" + generated?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
-            select line + "\n");
-        return own.Length == 0 ? files : [.. files.Where(file => file.Path != name), new(name, written?.Text + own) { IsPrivate = true }];
+            select line);
+        if (own.Length == 0) return files;
+        return [.. files.Where(file => file.Path != name), new(name, written?.Text ?? "") { IsPrivate = true, KeptLines = own }];
     }
 
     /// <summary>
@@ -140,12 +139,7 @@ internal sealed class PublishedSecrets
     {
         try
         {
-            var inner = AuthConf.ReadInnerCredentials(broker.Settings);
-            if (inner is not null) return inner;
-            var json = broker.Settings.Get(AuthConf.InitAuthenticationUser);
-            if (json.Length == 0) return null;
-            var user = UserInfo.Decode(Encoding.UTF8.GetBytes(json));
-            return user is { Username: { } name, Password: { } secret } ? new(name, secret) : null;
+            return AuthConf.ReadInnerCredentials(broker.Settings) ?? AuthConf.ReadFirstUser(broker.Settings);
         }
         catch (FastJsonException)
         {

@@ -1,6 +1,6 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Records;
@@ -8,7 +8,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;
 
-/// <summary>The part of the summary that compares a publish with the one before it.</summary>
 internal static class RenewalNotes
 {
     private const string NoRestart = "no node must restart";
@@ -120,8 +119,7 @@ internal static class RenewalNotes
     }
 
     private static bool IsChanged(Publication cluster, string variable) =>
-        cluster.Request.Former.Secrets.TryGetValue(variable, out var old)
-        && cluster.Secrets.All.Any(pair => pair.Name == variable && pair.Value != old);
+        cluster.Secrets.All.Any(pair => pair.Name == variable && cluster.Request.Former.HasOther(pair));
 
     private static IEnumerable<string> Declarations(Publication cluster, IReadOnlyList<PublishedFile> files) =>
         files.FirstOrDefault(static file => file.Path == Publication.TopicsName)?.Text != cluster.Request.Former.TextOf(

@@ -1,7 +1,6 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing;

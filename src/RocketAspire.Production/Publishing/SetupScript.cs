@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Platform;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
@@ -26,7 +27,7 @@ internal static class SetupScript
         // ACL 1.0 has its accounts in a file. Its cluster gets the script all the same, so that the steps are those of later releases.
         if (plan.Topics.IsEmpty && plan.ConsumerGroups.IsEmpty && plan.Access is null) return null;
         var text = new StringBuilder(HostScripts.Read("Shared." + Name))
-            .Replace("# The functions of admin.sh\n", HostScripts.Read("Shared.admin.sh").Split('\n', 2)[1]).Append('\n');
+            .Replace("# The functions of admin.sh\n", HostScripts.FunctionsOf("admin.sh")).Append('\n');
         foreach (var topic in plan.Topics)
         {
             // The attribute also replaces another kind that an existing topic has.
@@ -55,7 +56,7 @@ internal static class SetupScript
         return text.ToString();
 
         void Call(string function, params object?[] arguments) => text.Append(function)
-            .AppendJoin("", arguments.Select(static one => $" '{Escaped(one)}'")).Append('\n');
+            .AppendJoin("", arguments.Select(static one => " " + Quote(one))).Append('\n');
     }
 
     /// <summary>The tool has no services, so an account with such a name is the user's own.</summary>
@@ -69,8 +70,7 @@ internal static class SetupScript
 
     private static string? Text(bool? value) => value switch { true => "true", false => "false", null => null };
 
-    private static string? Escaped(object? value) =>
-        Convert.ToString(value, CultureInfo.InvariantCulture)?.Replace("'", @"'\''", StringComparison.Ordinal);
+    private static string Quote(object? value) => Shell.Quote(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "");
 
     /// <summary><c>+key=value,+key=value</c>.</summary>
     private static string Changes(IEnumerable<KeyValuePair<string, string>> attributes) =>

@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Platform;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Protocol.Config;
@@ -32,7 +32,8 @@ internal static class StartGuard
     private const string Refused = "refused: ";
 
     /// <summary>The functions that start scripts read from <see cref="Publication.AccessScript"/>.</summary>
-    public static string Library => string.Join('\n', Publication.AccessText, FunctionsOf("replication.sh"), FunctionsOf("guard.sh"));
+    public static string Library =>
+        string.Join('\n', Publication.AccessText, HostScripts.FunctionsOf("replication.sh"), HostScripts.FunctionsOf("guard.sh"));
 
     /// <summary>Prints the verdict in a broker's container, and fails when there is none.</summary>
     public static string[] VerdictCommand => ["sh", "-c", "cat ~/start-verdict"];
@@ -41,7 +42,6 @@ internal static class StartGuard
     public static string[] ScriptCommand =>
         ["sh", "-c", $"cd {CarriedFiles.Folder} 2>/dev/null || cd {ContainerFiles.ConfigFolder}; cat {ContainerFiles.RunScript}"];
 
-    /// <summary>The text of a node's settings file.</summary>
     public static string SettingsOf(NodeFile node, ClusterTopology topology) => node.Conf.Write() + CommentsOf(node.Name, topology);
 
     /// <summary>The lines that tell the guard a broker's name and peers; none for a node without peers.</summary>
@@ -66,7 +66,7 @@ internal static class StartGuard
 
     /// <summary>A node doesn't know the folder from which it was published.</summary>
     public static string WithFolder(string refusal, string folder) =>
-        refusal.Replace("recover FOLDER", "recover " + RecoveryAdvice.Argument(folder), StringComparison.Ordinal);
+        refusal.Replace("recover FOLDER", "recover " + Shell.Word(folder), StringComparison.Ordinal);
 
     private static string AddressOf(BrokerNode broker, ApacheRelease? release)
     {
@@ -74,6 +74,4 @@ internal static class StartGuard
         var chosenPort = release?.Major == 4 ? 0 : broker.Settings.Get(BrokerConf.HaListenPort);
         return $"{broker.Conf.Get("brokerIP2") ?? broker.Host}:{(chosenPort > 0 ? chosenPort : broker.ListenPort + 1)}";
     }
-
-    private static string FunctionsOf(string script) => HostScripts.Read("Shared." + script).Split('\n', 2)[1];
 }

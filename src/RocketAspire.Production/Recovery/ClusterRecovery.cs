@@ -29,7 +29,6 @@ internal sealed class ClusterRecovery
     private readonly BrokerStop _stop;
     private readonly Survivors _survivors;
 
-    /// <param name="say">Receives the progress.</param>
     public ClusterRecovery(
         Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, CancellationToken token)
     {
@@ -45,7 +44,6 @@ internal sealed class ClusterRecovery
 
     public RecoveryOutcome Outcome { get; }
 
-    /// <exception cref="ToolException">A step has failed.</exception>
     public async Task RunAsync(RecoveryPlan plan)
     {
         try
@@ -171,7 +169,7 @@ internal sealed class ClusterRecovery
     {
         foreach (var group in cluster.Groups)
         {
-            if (cluster.LeaderOf(group) is not { } leader) return $"{group.Key} has no master";
+            if (cluster.LeaderOf(group.Key) is not { } leader) return $"{group.Key} has no master";
             var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token);
             if (why is not null) return why;
         }

@@ -11,7 +11,6 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Recovery;
 
 /// <summary>Gives each step of a recovery a new look at the cluster, and waits for its nodes.</summary>
-/// <param name="Say">Receives the progress.</param>
 internal sealed record ClusterWatch(
     Deployment Deployment, RocketMQClientOptions Options, LimitedWait Wait, Action<string> Say, CancellationToken Token)
 {
@@ -19,7 +18,6 @@ internal sealed record ClusterWatch(
 
     public Task<RunningCluster> LookAsync() => RunningCluster.LookAsync(Deployment, Options, Token);
 
-    /// <inheritdoc cref="WaitFailures.UntilAsync"/>
     public Task UntilAsync(string subject, Func<RunningCluster, Task<string?>> whyNot) =>
         Wait.UntilAsync(() => AskAsync(whyNot), subject, Token);
 

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Production.Recovery;
 
-/// <summary>Starts lost name servers, and lets their controllers join the others.</summary>
 internal sealed class NameServerRecovery(ClusterWatch watch)
 {
     /// <summary>The only values that clients and brokers read. No request lists the other namespaces.</summary>

@@ -1,4 +1,4 @@
-using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Platform;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Stores;
 
@@ -19,7 +19,7 @@ internal static class OwnMessages
         var own = await new ByteComparison(target, source, say).FirstOwnByteAsync(state, end);
         if (own is null) return;
         List<string> ways = [];
-        var restart = "rocketmq restart " + RecoveryAdvice.Argument(folder);
+        var restart = "rocketmq restart " + Shell.Word(folder);
         if (source.Node.Broker!.IsMaster) ways.Add($"if {source.Name} has lost messages, recover that node instead");
         else if (end is null) ways.Add($"if its store is intact, {target.Name} only needs a start: {restart}");
         if (state.IsHeld) ways.Add($"before it can start with its store, delete {target.Root}/recovering");

@@ -21,12 +21,10 @@ namespace RocketAspire.Production.Recovery;
 internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
 {
     /// <returns>Whether the node has restarted.</returns>
-    /// <exception cref="ToolException">A queue couldn't be replaced.</exception>
     public async Task<bool> RunAsync()
     {
         await using var cluster = await watch.LookAsync();
-        var leader = cluster.LeaderOf(cluster.Groups.First(group => group.Key == node.Group))
-            ?? throw new ToolException(ToolExit.Unreachable, $"{node.Group} has lost its master");
+        var leader = cluster.LeaderOf(node.Group!) ?? throw new ToolException(ToolExit.Unreachable, $"{node.Group} has lost its master");
         // Our engine writes both facts into its log.
         if (leader.Name == node.Name || leader.Runtime.DeclaresCapabilities) return false;
         var source = NodeStore.Of(watch.Deployment, leader.Node, isRunning: true, watch.Token);

@@ -7,9 +7,7 @@ namespace RocketAspire.Production.Recovery;
 /// <param name="MayDiffer">Whether the user lets the command set aside a store with messages that the source lacks.</param>
 internal sealed record Rebuild(RecordedNode Target, RecordedNode Source, bool MayDiffer);
 
-/// <summary>What a recovery will do.</summary>
 /// <param name="Targets">The nodes that the user has named, also those that need nothing.</param>
-/// <param name="Lines">The steps, for the user.</param>
 internal sealed record RecoveryPlan(IReadOnlyList<RecordedNode> Targets, IReadOnlyList<Rebuild> Rebuilds, IReadOnlyList<string> Lines)
 {
     /// <summary>The brokers that don't answer, and keep their stores.</summary>

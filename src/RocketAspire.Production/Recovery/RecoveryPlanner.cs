@@ -11,7 +11,6 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Recovery;
 
 /// <summary>Makes each check of a recovery before its first change.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster cluster, Action<string> say, CancellationToken token)
 {
     private readonly List<Rebuild> _rebuilds = [];

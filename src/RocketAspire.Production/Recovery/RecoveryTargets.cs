@@ -3,7 +3,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Recovery;
 
-/// <summary>The nodes that the user wants back.</summary>
 /// <param name="MayDiffer">The names behind <c>--set-aside</c>.</param>
 internal sealed record RecoveryTargets(IReadOnlyList<RecordedNode> Nodes, IReadOnlyList<string> MayDiffer)
 {
@@ -11,7 +10,6 @@ internal sealed record RecoveryTargets(IReadOnlyList<RecordedNode> Nodes, IReadO
     public bool RebuildsQueues { get; init; }
 
     /// <param name="names">Nodes and hosts.</param>
-    /// <exception cref="ToolException">The record has no such name.</exception>
     public static RecoveryTargets Of(ClusterRecord record, IReadOnlyList<string> names, IReadOnlyList<string> mayDiffer)
     {
         List<string> known = [.. record.Hosts, .. record.Active.Select(static node => node.Name)];

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Running;
@@ -11,7 +11,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
 {
     /// <summary>The master of a group with fixed roles counts also while no name server lists it.</summary>
     private readonly RunningNode? _leader =
-        group.FirstOrDefault(static one => one is { Failure: null, Node.Broker.IsMaster: true }) ?? cluster.LeaderOf(group);
+        group.FirstOrDefault(static one => one is { Failure: null, Node.Broker.IsMaster: true }) ?? cluster.LeaderOf(group.Key);
 
     /// <summary>Null when the group has no running master.</summary>
     public RunningNode? Leader => _leader;

@@ -41,7 +41,7 @@ internal sealed class Survivors(ClusterWatch watch, BrokerStop stop)
         var canElect = node.Broker!.IsControlled || 2 * others.Count > group.Count();
         foreach (var other in canElect ? others : []) await watch.AwaitSyncAsync(other.Node);
 
-        var leader = cluster.LeaderOf(group);
+        var leader = cluster.LeaderOf(group.Key);
         var unaware = others.Where(static one => one.RunsWithOther(BrokerConf.DLegerPeers.Name)).OrderBy(one => one == leader).ToList();
         foreach (var other in unaware.Select(static one => one.Node))
         {
@@ -81,8 +81,7 @@ internal sealed class Survivors(ClusterWatch watch, BrokerStop stop)
     private async Task<bool> HasAwareLeaderAsync(string group)
     {
         await using var cluster = await watch.LookAsync();
-        var leader = cluster.LeaderOf(cluster.Groups.First(one => one.Key == group));
-        return leader?.RunsWithOther(BrokerConf.DLegerPeers.Name) == false;
+        return cluster.LeaderOf(group)?.RunsWithOther(BrokerConf.DLegerPeers.Name) == false;
     }
 
     /// <returns>How far each slave has come whose queues lack the end of its log.</returns>

@@ -9,7 +9,6 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Restarting;
 
 /// <summary>Prepares the stop of one broker after the other, so that its group and the clients can do without it.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, LimitedWait wait, Action<string> say)
 {
     /// <summary>A new leader registers at once. After this time the stop goes on, and an election follows.</summary>
@@ -131,13 +130,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         _handingOver = null;
         try
         {
-            var cluster = await RunningCluster.LookAsync(deployment, options, default);
-            await using (cluster)
-            {
-                var fenced = await _fences.WhyNotRemovedAsync(cluster, default);
-                if (fenced is not null) Leave(fenced);
-                foreach (var pause in _fences.Kept) Leave(pause.Warning);
-            }
+            await using var cluster = await RunningCluster.LookAsync(deployment, options, default);
+            var fenced = await _fences.WhyNotRemovedAsync(cluster, default);
+            if (fenced is not null) Leave(fenced);
+            foreach (var pause in _fences.Kept) Leave(pause.Warning);
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {
@@ -219,22 +215,12 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     }
 
     /// <returns>Null when the name servers list another leader; otherwise the reason.</returns>
-    private async Task<string?> AwaitNewLeaderAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
-    {
-        const string NoOtherLeader = "the name servers list no other leader";
-        var former = group.Leader.Name;
-        var rounds = wait.AtMost(ForNewLeader).Begin(group.Name);
-        while (true)
+    private Task<string?> AwaitNewLeaderAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token) =>
+        wait.AtMost(ForNewLeader).TryAsync(async () =>
         {
             var leader = await cluster.AskForLeaderAsync(group.Name, token);
-            if (leader is not null && leader != former)
-            {
-                say($"{former} has handed the lead of {group.Name} to {leader}");
-                return null;
-            }
-
-            if (rounds.HasExpired) return NoOtherLeader;
-            await rounds.PauseAsync(NoOtherLeader, token);
-        }
-    }
+            if (leader is null || leader == group.Leader.Name) return "the name servers list no other leader";
+            say($"{group.Leader.Name} has handed the lead of {group.Name} to {leader}");
+            return null;
+        }, group.Name, token);
 }

@@ -1,16 +1,15 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Restarting;
 
 /// <summary>Keeps a group in each client's routes that acknowledges messages, while a rolling restart pauses one after the other.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedWait wait, TimeProvider time, Action<string> say)
 {
     /// <summary>The groups whose masters have shown no closed topic since this run last closed one.</summary>

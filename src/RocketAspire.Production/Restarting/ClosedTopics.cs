@@ -5,7 +5,6 @@ using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Restarting;
@@ -15,7 +14,6 @@ namespace RocketAspire.Production.Restarting;
 /// table, so any later run finds it.
 /// </summary>
 /// <remarks>After a killed command, verify reports the topics that are still closed.</remarks>
-/// <param name="say">Receives the progress.</param>
 internal sealed class ClosedTopics(
     RunningCluster cluster, ReplicaGroup group, LimitedWait wait, Action<string> say, CancellationToken token)
 {

@@ -23,7 +23,6 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     private volatile IReadOnlyDictionary<string, string> _addresses;
     private bool _mayHaveStopped;
 
-    /// <param name="say">Receives the progress.</param>
     public DeployedDrillNodes(Deployment deployment, RunningCluster cluster, string group, RestartSettings settings, Action<string> say)
     {
         (_deployment, _cluster, Group, _say) = (deployment, cluster, group, say);
@@ -47,7 +46,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         {
             var replicas = await LookAgainAsync(node, token);
             if (await WhyNoElectionAsync(replicas, token) is { } gap) throw DrillException.Keeps(node, gap);
-            var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token);
+            var (why, remaining) = await _routes.PrepareAsync(_cluster, _cluster[node], token);
             if (why is not null) throw DrillException.Keeps(node, why);
             if (remaining == TimeSpan.Zero) return;
             await _routes.AwaitPollsAsync(node, remaining, token);
@@ -57,7 +56,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     public async Task StopAsync(string node, CancellationToken token)
     {
         await LookAgainAsync(node, token);
-        var why = await _stop.PrepareAsync(_cluster, Running(node), token);
+        var why = await _stop.PrepareAsync(_cluster, _cluster[node], token);
         if (why is not null) throw DrillException.Keeps(node, why);
 
         _mayHaveStopped = true;
@@ -114,8 +113,6 @@ internal sealed class DeployedDrillNodes : IDrillNodes
 
     private RecordedNode Find(string node) => _deployment.Record.Find(node)!;
 
-    private RunningNode Running(string node) => _cluster.Nodes.First(one => one.Name == node);
-
     /// <exception cref="DrillException">The node no longer leads, or the rest of the cluster can't do without it.</exception>
     private async Task<ReplicaGroup> LookAgainAsync(string node, CancellationToken token)
     {
@@ -144,21 +141,13 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)
     {
         await _cluster.LookAgainAsync(_deployment, token);
-        var seen = Running(node);
+        var seen = _cluster[node];
         if (seen.Failure is null)
         {
             _addresses = new Dictionary<string, string>(_addresses) { [node] = seen.Registered };
             return null;
         }
 
-        try
-        {
-            await _deployment.StartAsync(seen.Node, token);
-            return seen.Failure.Message;
-        }
-        catch (ToolException e)
-        {
-            return e.Message;
-        }
+        return await ToolException.WhyFailedAsync(() => _deployment.StartAsync(seen.Node, token)) ?? seen.Failure.Message;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
     public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
     {
         if (_hasStarted || _before.Count == 0) return;
-        var running = Find(cluster);
+        var running = cluster[node];
         if (running.Failure is not null) return;
         var queries = new BrokerQueries(cluster.Connection, token);
         var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(running.Address));
@@ -42,7 +42,7 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
         if (_before.Count == 0) return null;
         if (cluster.ReplicasOf(node.Group!) is not { Leader: var leader }) return $"{node.Group} has no master";
         var queries = new BrokerQueries(cluster.Connection, token);
-        var own = await NodeAnswer.OfAsync(queries.OffsetsAsync(Find(cluster).Address));
+        var own = await NodeAnswer.OfAsync(queries.OffsetsAsync(cluster[node].Address));
         var leading = await NodeAnswer.OfAsync(queries.TablesAsync(leader.Address));
         if (own.Value is not { } now || leading.Value is not { } tables)
             return $"it is unknown whether {node.Name} has kept its offsets: {own.WhyNot ?? leading.WhyNot}";
@@ -70,8 +70,6 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
         if (time.GetElapsedTime(_firstMiss.Value) >= allowed) throw Lost(loser, lost);
         return $"{loser} lacks {OffsetKey.Describe(lost)} that {node.Name} had before its restart";
     }
-
-    private RunningNode Find(RunningCluster cluster) => cluster.Nodes.First(one => one.Name == node.Name);
 
     private ToolException Lost(string loser, IReadOnlyCollection<OffsetKey> keys) => new(ToolExit.Failed,
         $"{loser} has lost {OffsetKey.Describe(keys)} in the restart of {node.Name}, so these groups would repeat or skip messages; "

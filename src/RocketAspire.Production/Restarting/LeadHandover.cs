@@ -26,7 +26,6 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
     /// <summary>The engine hands its role over by itself when it stops.</summary>
     public static bool IsNeeded(ReplicaGroup group) => group.Leader.Node.HasElectedMaster && !group.Leader.Runtime.DeclaresCapabilities;
 
-    /// <param name="say">Receives the warnings.</param>
     /// <returns>Null when a follower has got the role; otherwise the reason.</returns>
     public async Task<string?> WhyNotAsync(Action<string> say)
     {
@@ -56,7 +55,7 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
     private async Task<string?> ElectAsync(Action<string> say)
     {
         // A master that can't be fenced acknowledges until it learns of the election, and must then drop what the new one lacks.
-        var running = cluster.Nodes.First(one => one.Name == _leader.Name).Settings;
+        var running = cluster[_leader.Name].Settings;
         if (running.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true")
             return $"without {BrokerConf.AllAckInSyncStateSet.Name}, the new master could lack acknowledged messages";
         var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync();

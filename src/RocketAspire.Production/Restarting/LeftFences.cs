@@ -6,7 +6,6 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Restarting;
 
 /// <summary>Removes each <see cref="SendFence"/> and <see cref="RetryPause"/> that a handover has left.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class LeftFences(Deployment deployment, Action<string> say)
 {
     /// <summary>The pauses that the last call has left at masters without enough replicas.</summary>

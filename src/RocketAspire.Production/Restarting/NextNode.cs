@@ -1,20 +1,16 @@
 namespace RocketAspire.Production.Restarting;
 
-/// <summary>What the choice of the next node needs to know of one node.</summary>
 /// <param name="Group">Null for a name server.</param>
 internal sealed record RestartNode(string Name, string? Group)
 {
-    /// <summary>Whether it has yet to restart.</summary>
     public bool IsPending { get; init; }
 
-    /// <summary>Whether it is its group's master or leader.</summary>
     public bool Leads { get; init; }
 
     /// <summary>Whether it is a name server with a controller, or a broker that needs controllers.</summary>
     public bool UsesControllers { get; init; }
 }
 
-/// <summary>One look at a cluster during a rolling restart.</summary>
 /// <param name="Nodes">In the order of the record.</param>
 /// <param name="Faults">For each failed check, the nodes that may have caused it.</param>
 internal sealed record RestartState(IReadOnlyList<RestartNode> Nodes, IReadOnlyList<IReadOnlyList<string>> Faults)

@@ -69,7 +69,6 @@ internal sealed class OffsetReturn : IAsyncDisposable
         return _progress.Due.Count == 0 ? null : _failures[Master];
     }
 
-    /// <summary>Says what the master has got, and what it lacks.</summary>
     public void Report(Action<string> say)
     {
         if (!_copied.IsEmpty) say($"copied {OffsetKey.Describe([.. _copied.Keys])} back to {Master}, which groups had reached on a slave");

@@ -1,6 +1,6 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Production.Restarting;
 

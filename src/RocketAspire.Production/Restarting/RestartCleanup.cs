@@ -7,7 +7,6 @@ using RocketAspire.Production.Targets;
 namespace RocketAspire.Production.Restarting;
 
 /// <summary>Leaves the cluster usable when a rolling restart or a drill fails or is interrupted. Only a second signal ends it.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class RestartCleanup(
     Deployment deployment, RocketMQClientOptions options, ClientRoutes routes, BrokerStop stop, LimitedWait wait, Action<string> say)
 {
@@ -33,30 +32,16 @@ internal sealed class RestartCleanup(
         var limited = isInterrupted ? wait : wait.AtMost(AfterFailure);
         await stop.FinishAsync(limited);
         if (routes.ClosedGroup is not { } group) return;
-        var rounds = limited.Begin(group);
-        while (true)
-        {
-            var why = await ReopenAsync(group);
-            if (why is null) return;
-            if (rounds.HasExpired)
-            {
-                say($"topics of {group} stay closed, and the next restart reopens them: {why}");
-                return;
-            }
-
-            await rounds.PauseAsync(why, default);
-        }
+        var why = await limited.TryAsync(() => ReopenAsync(group), group, default);
+        if (why is not null) say($"topics of {group} stay closed, and the next restart reopens them: {why}");
     }
 
     /// <returns>Null when the group is open again; otherwise the reason.</returns>
     private async Task<string?> ReopenAsync(string group)
     {
-        var cluster = await RunningCluster.LookAsync(deployment, options, default);
-        await using (cluster)
-        {
-            var why = await routes.WhyNotReopenedAsync(cluster, except: null, default);
-            if (routes.ClosedGroup is null) return null;
-            return why ?? $"{group} has no master";
-        }
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, default);
+        var why = await routes.WhyNotReopenedAsync(cluster, except: null, default);
+        if (routes.ClosedGroup is null) return null;
+        return why ?? $"{group} has no master";
     }
 }

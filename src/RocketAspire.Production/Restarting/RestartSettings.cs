@@ -1,6 +1,5 @@
 namespace RocketAspire.Production.Restarting;
 
-/// <summary>What the user has chosen for a rolling restart.</summary>
 /// <param name="Limit">How long one step may take: a call of a program, or the cluster's way back into sync.</param>
 internal sealed record RestartSettings(TimeSpan Limit)
 {

@@ -9,7 +9,6 @@ using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Production.Restarting;
 
@@ -24,7 +23,6 @@ namespace RocketAspire.Production.Restarting;
 /// ago. Without the message index, and on 5.5.0 without the offsets repair, it only warns.
 /// </remarks>
 /// <param name="before">The nodes at the beginning of the command, whose restarts replace their start times.</param>
-/// <param name="say">Receives the progress.</param>
 internal sealed class RetryRepair(
     Deployment deployment, RunningCluster cluster, IReadOnlyList<RunningNode> before, Action<string> say, CancellationToken token)
 {
@@ -65,7 +63,7 @@ internal sealed class RetryRepair(
 
     private async Task RepairAsync(IGrouping<string, RunningNode> group)
     {
-        var leader = cluster.LeaderOf(group) ?? throw new ToolException(ToolExit.Unreachable, "it has no master");
+        var leader = cluster.LeaderOf(group.Key) ?? throw new ToolException(ToolExit.Unreachable, "it has no master");
         var offsets = await new BrokerQueries(cluster.Connection, token).OffsetsAsync(leader.Address);
         var log = PopTopics.ReviveLog(leader.Node.Broker!.Settings.Get(BrokerConf.BrokerClusterName));
         var queues = offsets.Where(one => one.Key.Group == PopTopics.ReviveGroup && one.Key.Topic == log && one.Value >= 0).ToList();

@@ -1,7 +1,7 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
@@ -42,7 +42,6 @@ internal sealed class RollingRestart
     /// <summary>The node whose stop and start a program is running now.</summary>
     private RecordedNode? _restarting;
 
-    /// <param name="say">Receives the progress.</param>
     public RollingRestart(Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say)
     {
         (_deployment, _options, _say) = (deployment, options, say);
@@ -247,31 +246,28 @@ internal sealed class RollingRestart
     /// <summary>Confirms the last restart, chooses the next node, and prepares its stop. A blocked look is repeated as a whole.</summary>
     private async Task<Look> LookAndPrepareAsync(CancellationToken token)
     {
-        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
-        await using (cluster)
-        {
-            CheckRestarted(cluster);
-            _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
-            foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
-                await _deployment.DemandNotRefusedAsync(silent.Node, token);
-            await _outages.ReportAsync(cluster, token);
-            await _stop.CheckStartAsync(cluster, token);
+        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        CheckRestarted(cluster);
+        _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
+        foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
+            await _deployment.DemandNotRefusedAsync(silent.Node, token);
+        await _outages.ReportAsync(cluster, token);
+        await _stop.CheckStartAsync(cluster, token);
 
-            var faults = await FaultsAsync(cluster, token);
-            if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return Look.Stuck(stuck);
-            var choice = NextNode.Choose(StateOf(cluster, faults));
-            if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
+        var faults = await FaultsAsync(cluster, token);
+        if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return Look.Stuck(stuck);
+        var choice = NextNode.Choose(StateOf(cluster, faults));
+        if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
 
-            var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token);
-            if (notConnected is not null) return Look.Blocked(notConnected);
+        var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token);
+        if (notConnected is not null) return Look.Blocked(notConnected);
 
-            var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token);
-            if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
-            NoteCaughtUp();
+        var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token);
+        if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
+        NoteCaughtUp();
 
-            var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
-            return await PrepareStopAsync(cluster, next, token);
-        }
+        var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
+        return await PrepareStopAsync(cluster, next, token);
     }
 
     private void CheckRestarted(RunningCluster cluster)
@@ -394,7 +390,6 @@ internal sealed class RollingRestart
         Ready,
     }
 
-    /// <summary>The result of one look at the cluster.</summary>
     private sealed record Look(LookState State)
     {
         /// <summary>Empty unless the look is blocked.</summary>

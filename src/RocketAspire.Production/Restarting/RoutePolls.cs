@@ -46,7 +46,6 @@ internal sealed class RoutePolls(TimeSpan period, TimeProvider time)
         else _groups.Remove(group);
     }
 
-    /// <summary>Notes that the name servers now show the group's topics as closed.</summary>
     public void NoteClosing(string group) => _closings[group] = time.GetTimestamp();
 
     /// <summary>How long it takes until each client knows the other groups, and avoids this group's closed topics.</summary>

@@ -73,7 +73,6 @@ internal sealed class SlaveProgress
         }
     }
 
-    /// <summary>What the master should get now.</summary>
     public List<SlaveOffset> Due => AheadOfMaster(_advanced.Where(MayCopy));
 
     /// <summary>All progress that the master lacks, also where it keeps its own offset.</summary>

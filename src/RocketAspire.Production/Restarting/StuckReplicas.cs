@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
 using RocketAspire.Production.Publishing.Records;

@@ -1,9 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Production.Restarting;
 

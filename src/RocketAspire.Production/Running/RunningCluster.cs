@@ -36,7 +36,6 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <summary>In the order of the record, without retired nodes.</summary>
     public IReadOnlyList<RunningNode> Nodes { get; private set; } = [];
 
-    /// <summary>The name servers that have answered.</summary>
     public IEnumerable<RunningNode> NameServers => Nodes.Where(static one => one.RegisteredBrokers is not null);
 
     public IEnumerable<IGrouping<string, RunningNode>> Groups =>
@@ -45,7 +44,9 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <summary>The groups whose masters answer.</summary>
     public IEnumerable<ReplicaGroup> ReplicaGroups => Groups.Select(group => ReplicasOf(group.Key)).OfType<ReplicaGroup>();
 
-    public RunningNode this[RecordedNode node] => Nodes.First(one => one.Name == node.Name);
+    public RunningNode this[RecordedNode node] => this[node.Name];
+
+    public RunningNode this[string name] => Nodes.First(one => one.Name == name);
 
     /// <param name="options">Account, TLS and timeouts.</param>
     public static async Task<RunningCluster> LookAsync(Deployment deployment, RocketMQClientOptions options, CancellationToken token)
@@ -85,8 +86,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             : new Dictionary<long, string>();
 
     /// <summary>The node that answers and that all name servers take for the master; null when there is none.</summary>
-    public RunningNode? LeaderOf(IGrouping<string, RunningNode> group) =>
-        ReplicasOf(group.Key) is { } replicas ? group.First(one => one.Name == replicas.Leader.Name) : null;
+    public RunningNode? LeaderOf(string group) => ReplicasOf(group) is { } replicas ? this[replicas.Leader.Name] : null;
 
     /// <summary>Null unless the name servers agree on a master of the group, and that one answers.</summary>
     public ReplicaGroup? ReplicasOf(string group) => ReplicasOf(group, NameServers);

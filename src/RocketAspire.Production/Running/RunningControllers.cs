@@ -3,11 +3,9 @@ using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Production.Running;
 
-/// <summary>Asks the controllers inside the recorded name servers.</summary>
 internal sealed class RunningControllers(Deployment deployment, RunningCluster cluster, CancellationToken token)
 {
     public async Task<NodeAnswer<ControllerStatus>> StatusAsync(RecordedNode nameServer)

@@ -1,20 +1,17 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Running;
 
-/// <summary>What a recorded node has answered.</summary>
 /// <param name="Address">Where this machine reaches it.</param>
-/// <param name="Folder">The published folder with its record.</param>
 internal sealed record RunningNode(RecordedNode Node, string Address, string Folder)
 {
     /// <summary>Why it didn't answer; null when it did.</summary>
     public ToolException? Failure { get; init; }
 
-    /// <summary>The settings in force.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Empty for a name server, and for a broker that didn't tell it in time.</summary>
@@ -36,7 +33,6 @@ internal sealed record RunningNode(RecordedNode Node, string Address, string Fol
     /// <summary>Whether it runs with the files of another publish, or was started by hand.</summary>
     public bool IsOutdated => Node.Revision is not null && Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name) != Node.Revision;
 
-    /// <summary>A broker as the replication checks see it.</summary>
     public ReplicaNode Replica => new(Node.Broker!, Address, Registered, Runtime)
     {
         Folder = Folder,
@@ -44,7 +40,6 @@ internal sealed record RunningNode(RecordedNode Node, string Address, string Fol
         AwaitsAccounts = RunsWithOther(AuthConf.AuthenticationEnabled.Name) || RunsWithOther(BrokerConf.AclEnable.Name),
     };
 
-    /// <summary>Whether a majority answers, as an election needs it.</summary>
     public static bool MostAnswer(IEnumerable<RunningNode> nodes) => nodes.Sum(static one => one.Failure is null ? 1 : -1) > 0;
 
     /// <summary>Whether it still runs with the value of an earlier publish.</summary>

@@ -4,7 +4,6 @@ using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Running;
@@ -88,8 +87,7 @@ internal static class TestMessage
     {
         foreach (var group in cluster.ReplicaGroups.Where(chosen))
         {
-            var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
-            var why = await WhyNotCopiedAsync(cluster, master, token);
+            var why = await WhyNotCopiedAsync(cluster, cluster[group.Leader.Name], token);
             if (why is not null) return why;
         }
 

@@ -3,7 +3,6 @@ using RocketAspire.Production.Failures;
 
 namespace RocketAspire.Production.Running;
 
-/// <summary>Ends a command when the limit of a wait has passed.</summary>
 internal static class WaitFailures
 {
     /// <param name="whyNot">Returns null when the wait is over.</param>

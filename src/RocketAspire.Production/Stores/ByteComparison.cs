@@ -6,7 +6,6 @@ namespace RocketAspire.Production.Stores;
 /// Tells whether a source has each byte of a target's log. Equal lengths prove nothing, because a master that has lost messages writes
 /// others at their offsets.
 /// </summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<string> say)
 {
     /// <summary>A slow disk reads this much within the usual time limit of a step.</summary>

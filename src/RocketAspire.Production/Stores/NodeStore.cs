@@ -1,6 +1,8 @@
+using RocketAspire.Platform;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
+using RocketAspire.Production.Publishing.Hosts;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
@@ -14,7 +16,7 @@ namespace RocketAspire.Production.Stores;
 /// </remarks>
 internal sealed class NodeStore
 {
-    private static readonly string Script = ReadScript();
+    private static readonly string Script = HostScripts.Read("store.sh");
 
     private readonly StoreShell _shell;
     private readonly string _variables;
@@ -43,7 +45,6 @@ internal sealed class NodeStore
 
     public string Root { get; }
 
-    /// <inheritdoc cref="StoreShell.Machine"/>
     public string Machine => _shell.Machine;
 
     /// <summary>Begins with the writable ones.</summary>
@@ -54,7 +55,6 @@ internal sealed class NodeStore
     /// <summary>Where Apache's DLedger writes its log; empty for other nodes.</summary>
     public IReadOnlyList<string> DLedgerFolders { get; }
 
-    /// <inheritdoc cref="Deployment.ShellOf"/>
     public static NodeStore Of(Deployment deployment, RecordedNode node, bool isRunning, CancellationToken token) =>
         new(node, deployment.ShellOf(node, isRunning), deployment.Record.Nodes, token);
 
@@ -65,8 +65,6 @@ internal sealed class NodeStore
         return new(Name, _shell.Bash, $"{{\n{_variables}{Script}\n{Quote(words)}\nend_output {marker}\nexit\n}}\n", marker, _token);
     }
 
-    /// <returns>The lines of the output.</returns>
-    /// <exception cref="ToolException">The step has failed.</exception>
     public async Task<string[]> RunAsync(params IEnumerable<string> words)
     {
         using var step = Start(words);
@@ -74,18 +72,7 @@ internal sealed class NodeStore
     }
 
     /// <returns>Null when the step has succeeded; otherwise its error.</returns>
-    public async Task<string?> WhyNotRunAsync(string step)
-    {
-        try
-        {
-            await RunAsync(step);
-            return null;
-        }
-        catch (ToolException e)
-        {
-            return e.Message;
-        }
-    }
+    public Task<string?> WhyNotRunAsync(string step) => ToolException.WhyFailedAsync(() => RunAsync(step));
 
     public async Task<StoreState> InspectAsync()
     {
@@ -115,14 +102,7 @@ internal sealed class NodeStore
         await step.EndAsync();
     }
 
-    private static string Quote(params IEnumerable<string> words) =>
-        string.Join(' ', words.Select(static word => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'"));
-
-    private static string ReadScript()
-    {
-        using var reader = new StreamReader(typeof(NodeStore).Assembly.GetManifestResourceStream("store.sh")!);
-        return reader.ReadToEnd().ReplaceLineEndings("\n");
-    }
+    private static string Quote(params IEnumerable<string> words) => string.Join(' ', words.Select(Shell.Quote));
 
     private string PathOfTable(string name) => $"{Root}/config/{name}";
 

@@ -3,7 +3,6 @@ using RocketAspire.Production.Failures;
 namespace RocketAspire.Production.Stores;
 
 /// <summary>Streams the files of a running survivor into an emptied store. What it copies depends on the target's role.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider time, Action<string> say)
 {
     private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(5);
@@ -36,7 +35,6 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
             + $"ends at byte {logEnd}; check --prefix, and that the node runs with the recorded storePathCommitLog");
     }
 
-    /// <summary>The size of the log up to its end.</summary>
     public static long LogBytes(StoreState state, long logEnd) => state.Log.Count == 0 ? 0 : Math.Max(0, logEnd - state.Log[0].Start);
 
     /// <param name="logEnd">Where the source's log has ended before <paramref name="state"/> was read.</param>

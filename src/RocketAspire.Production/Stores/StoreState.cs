@@ -49,7 +49,6 @@ internal sealed record StoreState(IReadOnlyList<ListedFile> Log, Disk Disk, IRea
     /// <summary>The numbers of the queues that have a folder, by topic; without Lite topics.</summary>
     public required ILookup<string, int> Queues { get; init; }
 
-    /// <exception cref="FormatException">The text is no answer of that step.</exception>
     public static StoreState Parse(string text)
     {
         var rows = ProgramAnswer.Lines(text).Select(static line => line.Split(' ', 5)).ToLookup(static words => words[0]);

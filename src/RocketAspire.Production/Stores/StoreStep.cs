@@ -62,7 +62,6 @@ internal sealed class StoreStep : IDisposable
 
     /// <summary>Gives this step's output to another step, and waits for the end of both.</summary>
     /// <param name="count">Receives the size of each piece.</param>
-    /// <exception cref="ToolException">One of them has failed.</exception>
     public async Task PipeToAsync(StoreStep receiver, Action<int> count)
     {
         var isDelivered = await Task.Run(() => Pump(receiver, count), _token).WaitAsync(_token);
@@ -71,8 +70,6 @@ internal sealed class StoreStep : IDisposable
         if (!isDelivered) throw new ToolException(ToolExit.Failed, $"{receiver._node} has taken only a part of the files of {_node}");
     }
 
-    /// <returns>The rest of the output.</returns>
-    /// <exception cref="ToolException">The step has failed.</exception>
     public async Task<string> EndAsync()
     {
         CloseInput();

@@ -1,5 +1,5 @@
-using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Platform;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
@@ -25,7 +25,6 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <param name="command">Replaces the usual program; null: ssh, docker compose or kubectl.</param>
     /// <param name="limit">How long one call of that program may take.</param>
     /// <param name="prefix">The <c>PREFIX</c> with which the hosts' scripts were installed.</param>
-    /// <exception cref="ToolException">The folder has no cluster.</exception>
     public static Deployment Open(string path, string? command, TimeSpan limit, string? prefix = null)
     {
         var folder = FormerFolder.Open(Path.GetFullPath(path));
@@ -41,23 +40,19 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     }
 
     /// <summary>A command of the tool for this folder, which the user can paste.</summary>
-    public string Command(string verb) => $"rocketmq {verb} {RecoveryAdvice.Argument(folder.Path)}";
+    public string Command(string verb) => $"rocketmq {verb} {Shell.Word(folder.Path)}";
 
     /// <summary>The address at which this machine reaches the node.</summary>
-    /// <exception cref="ToolException">There is none now.</exception>
     public abstract Task<string> ReachAsync(RecordedNode node, CancellationToken token);
 
     /// <summary>The address at which this machine reaches a port that only the node's peers use.</summary>
-    /// <exception cref="ToolException">There is none now.</exception>
     public virtual Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token) =>
         Task.FromResult($"{node.Host}:{port}");
 
     /// <summary>Checks, before any node stops, that the nodes would start with the folder's files.</summary>
-    /// <exception cref="ToolException">They would not.</exception>
     public abstract Task PrepareAsync(CancellationToken token);
 
     /// <summary>The same check for some nodes, which also passes while the machines of other nodes are down.</summary>
-    /// <exception cref="ToolException">They would not start.</exception>
     public virtual Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token) => PrepareAsync(token);
 
     /// <summary>Runs a command on a broker's host, or in its running container.</summary>
@@ -83,18 +78,8 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
 
     /// <summary>Finishes a restart whose program has ended half way, or whose node the user had to stop.</summary>
     /// <returns>Null when the node runs; otherwise the reason.</returns>
-    public async Task<string?> WhyNotStartedAsync(RecordedNode node, CancellationToken token)
-    {
-        try
-        {
-            await FinishRestartAsync(node, token);
-            return null;
-        }
-        catch (ToolException e)
-        {
-            return e.Message;
-        }
-    }
+    public Task<string?> WhyNotStartedAsync(RecordedNode node, CancellationToken token) =>
+        ToolException.WhyFailedAsync(() => FinishRestartAsync(node, token));
 
     /// <summary>Returns when the former process has ended and the new one is on its way.</summary>
     public abstract Task RestartAsync(RecordedNode node, CancellationToken token);

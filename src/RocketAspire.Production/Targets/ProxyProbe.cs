@@ -16,12 +16,11 @@ internal static class ProxyProbe
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The preface of an HTTP/2 client, with empty settings (RFC 9113, section 3.4).</summary>
-    private static readonly byte[] Preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
+    public static readonly byte[] Preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
 
     /// <returns>Null when it answers; otherwise the reason.</returns>
     public static Task<string?> WhyNotAsync(string address, CancellationToken token) => WhyNotAsync(address, DefaultTimeout, token);
 
-    /// <inheritdoc cref="WhyNotAsync(string, CancellationToken)"/>
     public static async Task<string?> WhyNotAsync(string address, TimeSpan timeout, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);

@@ -1,12 +1,11 @@
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Checks;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Verifying;
 
-/// <summary>What brokers report of themselves that will lose messages or offsets, although they work now.</summary>
 internal static class BrokerChecks
 {
     public static IEnumerable<DoctorFinding> Of(RunningCluster cluster, Deployment deployment) => cluster.Nodes

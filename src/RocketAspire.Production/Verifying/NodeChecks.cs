@@ -1,13 +1,12 @@
 using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Verifying;
 
-/// <summary>Whether each recorded node answers, and has its role at each name server.</summary>
 internal sealed class NodeChecks
 {
     private const string ReadLog = "look at its log";
@@ -53,7 +52,7 @@ internal sealed class NodeChecks
     {
         var before = _faults.Count;
         foreach (var node in group.Where(static one => one.Failure is null)) CheckRole(node);
-        if (_cluster.LeaderOf(group) is not { } leader)
+        if (_cluster.LeaderOf(group.Key) is not { } leader)
         {
             var advice = group.First().Node.Broker!.HasElectedMaster
                 ? "start the nodes that still have their stores, or wait for its election"

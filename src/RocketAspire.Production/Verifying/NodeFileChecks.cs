@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Operations;
 using RocketAspire.Production.Programs;

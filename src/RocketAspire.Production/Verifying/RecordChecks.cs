@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing;
@@ -9,7 +9,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Verifying;
 
-/// <summary>Compares the release, the settings and the members of a running cluster with its record.</summary>
 internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record, CancellationToken token)
 {
     private const int MostDifferences = 3;

@@ -3,14 +3,13 @@ using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
+using RocketAspire.Platform;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
@@ -66,7 +65,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, D
         if (hasUsers) missing.AddRange(await OutdatedAccessAsync(file.Accounts ?? []));
         return missing.Count > 0
             ? DoctorFinding.Fail("declarations", $"missing or different: {string.Join(", ", missing)}",
-                $"run the set-up; rocketmq diff {path} has the details")
+                $"run the set-up; rocketmq diff {Shell.Word(path)} has the details")
             : DoctorFinding.Ok("declarations", $"each master has what {Publication.TopicsName} declares");
     }
 
@@ -80,7 +79,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, D
 
     private async Task<DoctorFinding?> MessageAsync(IGrouping<string, RunningNode> group)
     {
-        if (cluster.LeaderOf(group) is not { } leader)
+        if (cluster.LeaderOf(group.Key) is not { } leader)
             return DoctorFinding.Fail("message", $"{group.Key} has no master that takes one", "");
         var topics = await MasterTables.TopicsAsync(_call, leader.Address);
         var (sent, body) = await TestMessage.SendAsync(_call, group.Key, leader.Address, topics);
@@ -110,7 +109,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, D
         if (DrainMark.IsOn(topics))
         {
             return DoctorFinding.Warn("message", $"{group.Key} passes a message on, and is being drained",
-                $"see rocketmq broker drain {group.Key}");
+                $"see rocketmq broker drain {Shell.Word(group.Key)}");
         }
 
         foreach (var nameServer in cluster.NameServers)
@@ -119,7 +118,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, D
                 == false)
             {
                 return DoctorFinding.Fail("message", $"{nameServer.Name} keeps producers from {group.Key}",
-                    $"run rocketmq broker writable {group.Key} on");
+                    $"run rocketmq broker writable {Shell.Word(group.Key)} on");
             }
         }
 

@@ -1,7 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Publishing.Accounts;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Production.Verifying;
 

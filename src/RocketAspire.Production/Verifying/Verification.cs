@@ -1,7 +1,7 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
@@ -12,7 +12,6 @@ namespace RocketAspire.Production.Verifying;
 /// <returns>What they lack or have otherwise.</returns>
 internal delegate Task<List<string>> DeclarationComparer(OperationContext cluster, string path, DeclarationSet file);
 
-/// <summary>Compares a running cluster with its published folder.</summary>
 internal sealed class Verification(Deployment deployment, RocketMQClientOptions options, DeclarationComparer declarations)
 {
     /// <param name="progress">Called on any thread.</param>

@@ -1,6 +1,8 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
 
-/// <summary>An account of ACL 1.0 as its broker tells it: never with its secret, even where an old broker sends that along.</summary>
+namespace RocketAspire.Client;
+
+/// <summary>An account of ACL 1.0. It never has its secret, even where an old broker sends that along.</summary>
 public sealed record AclAccountInfo(string AccessKey)
 {
     public string? WhiteRemoteAddress { get; init; }
@@ -26,13 +28,12 @@ public sealed record AclAccountInfo(string AccessKey)
 /// </remarks>
 public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IReadOnlyList<AclAccountInfo> Accounts)
 {
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
         json.Property("globalWhiteAddrs", GlobalWhiteAddresses);
-        json.Key("plainAccessConfigs");
-        json.StartArray();
+        json.StartArray("plainAccessConfigs");
         foreach (var account in Accounts)
         {
             json.StartObject();
@@ -51,8 +52,7 @@ public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IRead
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static AclConfig Decode(ReadOnlySpan<byte> body)
+    internal static AclConfig Decode(ReadOnlySpan<byte> body)
     {
         var root = FastJson.Parse(body);
         var accounts = new List<AclAccountInfo>();

@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>What a user may do with some resources.</summary>
 /// <param name="Resource"><c>Topic:name</c>, <c>Group:prefix*</c>, <c>Cluster:*</c>, or <c>*</c> for everything.</param>
@@ -28,14 +30,14 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
     public const string Allow = "Allow";
     public const string Deny = "Deny";
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         Write(json);
         return json.ToArray();
     }
 
-    public static byte[] EncodeList(IEnumerable<AclInfo> acls)
+    internal static byte[] EncodeList(IEnumerable<AclInfo> acls)
     {
         var json = new FastJsonWriter();
         json.StartArray();
@@ -44,16 +46,14 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
         return json.ToArray();
     }
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
-        json.Key("policies");
-        json.StartArray();
+        json.StartArray("policies");
         foreach (var policy in Policies)
         {
             json.StartObject();
-            json.Key("entries");
-            json.StartArray();
+            json.StartArray("entries");
             foreach (var entry in policy.Entries) Write(json, entry);
             json.EndArray();
             json.Property("policyType", policy.PolicyType);
@@ -76,12 +76,10 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
         json.EndObject();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static AclInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
+    internal static AclInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     /// <summary>An empty body is an empty list.</summary>
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static List<AclInfo> DecodeList(ReadOnlySpan<byte> body)
+    internal static List<AclInfo> DecodeList(ReadOnlySpan<byte> body)
     {
         var acls = new List<AclInfo>();
         if (body.IsEmpty) return acls;
@@ -89,7 +87,7 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
         return acls;
     }
 
-    public static AclInfo Read(FastJsonElement acl)
+    internal static AclInfo Read(FastJsonElement acl)
     {
         var policies = new List<PolicyInfo>();
         foreach (var policy in acl["policies"].Items)

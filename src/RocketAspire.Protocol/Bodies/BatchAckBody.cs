@@ -5,12 +5,9 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>Acknowledgements of messages that one pop took from one queue.</summary>
 /// <param name="Retry">0 when the messages stand in it, 1 and 2 when in the group's pop retry topic in its older and newer form.</param>
 /// <param name="StartOffset">Where the pop began.</param>
-/// <param name="ReviveQueueId">Queue of the revive log.</param>
 /// <param name="PopTime">Unix milliseconds.</param>
 /// <param name="InvisibleTime">Milliseconds.</param>
-/// <param name="Offsets">The messages' places in the queue.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BatchAck(
+internal sealed record BatchAck(
     string Group,
     string Topic,
     string Retry,
@@ -22,13 +19,11 @@ public sealed record BatchAck(
     IReadOnlyList<long> Offsets
 );
 
-/// <summary>Body of BATCH_ACK_MESSAGE (200151).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BatchAck.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> Acks)
+internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> Acks)
 {
     // Java's BitSet has no limit; no pop hands out messages that lie further apart.
     private const int MaxBytes = 128 * 1024;
@@ -37,8 +32,7 @@ public sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> Ack
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("acks");
-        json.StartArray();
+        json.StartArray("acks");
         foreach (var ack in Acks)
         {
             json.StartObject();
@@ -60,7 +54,6 @@ public sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> Ack
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static BatchAckBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// A broker's time of day, from what it tells of itself (GET_BROKER_RUNTIME_INFO): when it started and how long ago that was.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BrokerClock
+internal static class BrokerClock
 {
     /// <param name="runtime">Has the second as <c>[ 0 days, 0 hours, 1 minutes, 2 seconds ]</c>.</param>
     /// <returns>Null when it doesn't tell both.</returns>

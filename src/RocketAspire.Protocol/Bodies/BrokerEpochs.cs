@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>
 /// Under which masters a broker's log was written: answer to GET_BROKER_EPOCH_CACHE (1007), which mqadmin getBrokerEpoch shows.
@@ -12,15 +14,14 @@ namespace RocketAspire.Protocol.Bodies;
 /// </remarks>
 public sealed record BrokerEpochs(string ClusterName, string BrokerName, long BrokerId, IReadOnlyList<BrokerEpoch> Epochs, long MaxOffset)
 {
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
         json.Property("brokerId", BrokerId);
         json.Property("brokerName", BrokerName);
         json.Property("clusterName", ClusterName);
-        json.Key("epochList");
-        json.StartArray();
+        json.StartArray("epochList");
         for (var i = 0; i < Epochs.Count; i++)
         {
             json.StartObject();
@@ -37,8 +38,7 @@ public sealed record BrokerEpochs(string ClusterName, string BrokerName, long Br
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static BrokerEpochs Decode(ReadOnlySpan<byte> body)
+    internal static BrokerEpochs Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var epochs = new List<BrokerEpoch>();

@@ -1,20 +1,17 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>Answer to GET_BROKER_MEMBER_GROUP (901).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BrokerMemberGroup.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BrokerMemberGroup(string Cluster, string BrokerName, SortedDictionary<long, string> BrokerAddrs)
+internal sealed record BrokerMemberGroup(string Cluster, string BrokerName, SortedDictionary<long, string> BrokerAddrs)
 {
     /// <summary>In the envelope in which 901 carries it.</summary>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("brokerMemberGroup");
-        json.StartObject();
+        json.StartObject("brokerMemberGroup");
         json.Key("brokerAddrs");
         WriteAddresses(json, BrokerAddrs);
         json.Property("brokerName", BrokerName);
@@ -24,7 +21,6 @@ public sealed record BrokerMemberGroup(string Cluster, string BrokerName, Sorted
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static BrokerMemberGroup Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body)["brokerMemberGroup"];

@@ -8,15 +8,13 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BrokerReplicasInfo.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas> Groups)
+internal sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas> Groups)
 {
     public byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("replicasInfoTable");
-        json.StartObject();
+        json.StartObject("replicasInfoTable");
         foreach (var (name, group) in Groups)
         {
             json.Key(name);
@@ -28,7 +26,6 @@ public sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas> 
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static BrokerReplicasInfo Decode(ReadOnlySpan<byte> body)
     {
         var groups = new SortedDictionary<string, GroupReplicas>(StringComparer.Ordinal);
@@ -36,86 +33,4 @@ public sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas> 
             if (name.AsString() is { } text) groups[text] = GroupReplicas.Read(group);
         return new(groups);
     }
-}
-
-/// <summary>The copies of one group's log.</summary>
-public sealed record GroupReplicas
-{
-    /// <summary>Null while the group has no master.</summary>
-    public long? MasterBrokerId { get; init; }
-
-    public string? MasterAddress { get; init; }
-
-    /// <summary>Grows with each new master; null when no node told it.</summary>
-    public int? MasterEpoch { get; init; }
-
-    /// <summary>Grows when another set of copies is in sync.</summary>
-    public int? SyncStateSetEpoch { get; init; }
-
-    /// <summary>Copies that hold what was acknowledged, the master among them.</summary>
-    public IReadOnlyList<ReplicaIdentity> InSync { get; init; } = [];
-
-    public IReadOnlyList<ReplicaIdentity> NotInSync { get; init; } = [];
-
-    internal void Write(FastJsonWriter json)
-    {
-        json.StartObject();
-        Write(json, "inSyncReplicas", InSync);
-        if (MasterAddress is not null) json.Property("masterAddress", MasterAddress);
-        if (MasterBrokerId is { } master) json.Property("masterBrokerId", master);
-        if (MasterEpoch is { } epoch) json.Property("masterEpoch", epoch);
-        Write(json, "notInSyncReplicas", NotInSync);
-        if (SyncStateSetEpoch is { } setEpoch) json.Property("syncStateSetEpoch", setEpoch);
-        json.EndObject();
-    }
-
-    internal static GroupReplicas Read(FastJsonElement json) => new()
-    {
-        MasterBrokerId = json["masterBrokerId"] is { IsAbsent: false } master ? master.AsInt64() : null,
-        MasterAddress = json["masterAddress"].AsString(),
-        MasterEpoch = json["masterEpoch"] is { IsAbsent: false } epoch ? epoch.AsInt32() : null,
-        SyncStateSetEpoch = json["syncStateSetEpoch"] is { IsAbsent: false } setEpoch ? setEpoch.AsInt32() : null,
-        InSync = ReadAll(json["inSyncReplicas"]),
-        NotInSync = ReadAll(json["notInSyncReplicas"]),
-    };
-
-    private static void Write(FastJsonWriter json, string name, IReadOnlyList<ReplicaIdentity> replicas)
-    {
-        json.Key(name);
-        json.StartArray();
-        foreach (var replica in replicas) replica.Write(json);
-        json.EndArray();
-    }
-
-    private static List<ReplicaIdentity> ReadAll(FastJsonElement json)
-    {
-        var replicas = new List<ReplicaIdentity>();
-        foreach (var item in json.Items) replicas.Add(ReplicaIdentity.Read(item));
-        return replicas;
-    }
-}
-
-/// <summary>One copy.</summary>
-/// <param name="BrokerId">Its number, which it keeps when it becomes the master; from 1 on.</param>
-/// <param name="Address"><c>ip:port</c>.</param>
-/// <param name="IsAlive">Whether its master, or a controller, hears it.</param>
-public sealed record ReplicaIdentity(string BrokerName, long BrokerId, string Address, bool IsAlive)
-{
-    internal void Write(FastJsonWriter json)
-    {
-        json.StartObject();
-        json.Property("alive", IsAlive);
-        json.Property("brokerAddress", Address);
-        json.Property("brokerId", BrokerId);
-        json.Property("brokerName", BrokerName);
-        json.EndObject();
-    }
-
-    internal static ReplicaIdentity Read(FastJsonElement json) =>
-        new(
-            json["brokerName"].AsString() ?? "",
-            json["brokerId"].AsInt64(),
-            json["brokerAddress"].AsString() ?? "",
-            json["alive"].AsBoolean()
-        );
 }

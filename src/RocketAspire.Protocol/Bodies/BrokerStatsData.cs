@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>A counter over a span of time: its sum, that a second, and that a call.</summary>
 public readonly record struct BrokerStatsItem(long Sum, double Tps, double AvgPt);
@@ -10,7 +12,7 @@ public readonly record struct BrokerStatsItem(long Sum, double Tps, double AvgPt
 /// </remarks>
 public sealed record BrokerStatsData(BrokerStatsItem Minute, BrokerStatsItem Hour, BrokerStatsItem Day)
 {
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
@@ -21,8 +23,7 @@ public sealed record BrokerStatsData(BrokerStatsItem Minute, BrokerStatsItem Hou
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static BrokerStatsData Decode(ReadOnlySpan<byte> body)
+    internal static BrokerStatsData Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         return new(Read(json["statsMinute"]), Read(json["statsHour"]), Read(json["statsDay"]));
@@ -30,8 +31,7 @@ public sealed record BrokerStatsData(BrokerStatsItem Minute, BrokerStatsItem Hou
 
     private static void Write(FastJsonWriter json, string name, BrokerStatsItem item)
     {
-        json.Key(name);
-        json.StartObject();
+        json.StartObject(name);
         json.Property("avgpt", item.AvgPt);
         json.Property("sum", item.Sum);
         json.Property("tps", item.Tps);

@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// keys,
 /// and Apache's never have.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BrokerTroubles
+internal static class BrokerTroubles
 {
     /// <summary>Why the broker's disk keeps it from storing messages.</summary>
     public const string Store = "storeProblem";

@@ -1,8 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Body of CHECK_CLIENT_CONFIG (46): may this subscription be made?</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CheckClientBody(string ClientId, string Group, SubscriptionData? Subscription)
+internal sealed record CheckClientBody(string ClientId, string Group, SubscriptionData? Subscription)
 {
     public byte[] Encode()
     {
@@ -20,7 +19,6 @@ public sealed record CheckClientBody(string ClientId, string Group, Subscription
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static CheckClientBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -1,6 +1,6 @@
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Protocol.Bodies;
+namespace RocketAspire.Client;
 
 /// <summary>One connected client, as 203 and 204 list it.</summary>
 /// <param name="ClientId">The client's own id.</param>
@@ -9,7 +9,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <param name="Version">Ordinal of Apache's MQVersion.</param>
 public sealed record ClientConnection(string ClientId, string ClientAddr, string Language, int Version)
 {
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("clientAddr", ClientAddr);
@@ -19,16 +19,15 @@ public sealed record ClientConnection(string ClientId, string ClientAddr, string
         json.EndObject();
     }
 
-    public static ClientConnection Read(FastJsonElement json) => new(
+    internal static ClientConnection Read(FastJsonElement json) => new(
         json["clientId"].AsString() ?? "",
         json["clientAddr"].AsString() ?? "",
-        json["language"].AsString() ?? nameof(LanguageCode.Other).ToUpperInvariant(),
+        json["language"].AsString() ?? "OTHER",
         json["version"].AsInt32());
 
     internal static void WriteSet(FastJsonWriter json, IEnumerable<ClientConnection> connections)
     {
-        json.Key("connectionSet");
-        json.StartArray();
+        json.StartArray("connectionSet");
         foreach (var connection in connections) connection.Write(json);
         json.EndArray();
     }
@@ -39,23 +38,6 @@ public sealed record ClientConnection(string ClientId, string ClientAddr, string
         foreach (var item in json["connectionSet"].Items) connections.Add(Read(item));
         return connections;
     }
-}
-
-/// <summary>Answer to GET_PRODUCER_CONNECTION_LIST (204).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProducerConnections(IReadOnlyList<ClientConnection> Connections)
-{
-    public byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        json.StartObject();
-        ClientConnection.WriteSet(json, Connections);
-        json.EndObject();
-        return json.ToArray();
-    }
-
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static ProducerConnections Decode(ReadOnlySpan<byte> body) => new(ClientConnection.ReadSet(FastJson.Parse(body)));
 }
 
 /// <summary>Answer to GET_CONSUMER_CONNECTION_LIST (203).</summary>
@@ -75,7 +57,7 @@ public sealed record ConsumerConnections
 
     public string ConsumeFromWhere { get; init; } = "CONSUME_FROM_LAST_OFFSET";
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
@@ -83,8 +65,7 @@ public sealed record ConsumerConnections
         json.Property("consumeFromWhere", ConsumeFromWhere);
         json.Property("consumeType", ConsumeType);
         json.Property("messageModel", MessageModel);
-        json.Key("subscriptionTable");
-        json.StartObject();
+        json.StartObject("subscriptionTable");
         foreach (var subscription in Subscriptions)
         {
             json.Key(subscription.Topic);
@@ -96,8 +77,7 @@ public sealed record ConsumerConnections
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static ConsumerConnections Decode(ReadOnlySpan<byte> body)
+    internal static ConsumerConnections Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var subscriptions = new List<SubscriptionData>();

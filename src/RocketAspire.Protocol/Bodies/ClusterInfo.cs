@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>Answer to GET_BROKER_CLUSTER_INFO (106).</summary>
 /// <remarks>
@@ -11,13 +13,11 @@ public sealed record ClusterInfo
 
     public SortedDictionary<string, SortedSet<string>> ClusterAddrTable { get; init; } = new(StringComparer.Ordinal);
 
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's bare form.</param>
-    public byte[] Encode(bool quoteKeys)
+    internal byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("brokerAddrTable");
-        json.StartObject();
+        json.StartObject("brokerAddrTable");
         foreach (var (name, broker) in BrokerAddrTable)
         {
             json.Key(name);
@@ -25,16 +25,14 @@ public sealed record ClusterInfo
         }
 
         json.EndObject();
-        json.Key("clusterAddrTable");
-        json.StartObject();
+        json.StartObject("clusterAddrTable");
         foreach (var (cluster, brokers) in ClusterAddrTable) json.Property(cluster, brokers);
         json.EndObject();
         json.EndObject();
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static ClusterInfo Decode(ReadOnlySpan<byte> body)
+    internal static ClusterInfo Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var info = new ClusterInfo();

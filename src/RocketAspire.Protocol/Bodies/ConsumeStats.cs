@@ -1,23 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>
-/// A group's place in a queue: the queue's end, the group's next message, and when the last consumed one was stored (Unix milliseconds).
-/// </summary>
-/// <remarks>
-/// Source:
-/// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/admin/ConsumeStats.java
-/// </remarks>
-public sealed record ConsumeOffset(long BrokerOffset, long ConsumerOffset, long LastTimestamp)
+internal sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
 {
-    /// <summary>Messages behind <see cref="ConsumerOffset"/> that the group has pulled. Only the broker sets it, for its answer.</summary>
-    internal long InFlight { get; init; }
-}
-
-/// <summary>Answer to GET_CONSUME_STATS (208).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
-{
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
@@ -29,8 +13,7 @@ public sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, Consu
     {
         json.StartObject();
         json.Property("consumeTps", ConsumeTps);
-        json.Key("offsetTable");
-        json.StartObject();
+        json.StartObject("offsetTable");
         foreach (var (queue, offset) in Queues)
         {
             queue.WriteKey(json);
@@ -46,7 +29,6 @@ public sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, Consu
         json.EndObject();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumeStats Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     internal static ConsumeStats Read(FastJsonElement json)

@@ -8,26 +8,22 @@ namespace RocketAspire.Protocol.Bodies;
 /// <param name="BrokerAddr">The answering broker, as <c>ip:port</c>.</param>
 /// <param name="Groups">One entry of stats a topic.</param>
 /// <param name="TotalDiff">Messages that all groups together have not consumed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeStatsList(
+internal sealed record ConsumeStatsList(
     string BrokerAddr,
     IReadOnlyList<KeyValuePair<string, IReadOnlyList<ConsumeStats>>> Groups,
     long TotalDiff
 )
 {
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
         json.Property("brokerAddr", BrokerAddr);
-        json.Key("consumeStatsList");
-        json.StartArray();
+        json.StartArray("consumeStatsList");
         foreach (var (group, stats) in Groups)
         {
             json.StartObject();
-            json.Key(group);
-            json.StartArray();
+            json.StartArray(group);
             foreach (var one in stats) one.Write(json);
             json.EndArray();
             json.EndObject();
@@ -39,7 +35,6 @@ public sealed record ConsumeStatsList(
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumeStatsList Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -3,23 +3,19 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// Store times of a queue's ends and of a group's place in it, in Unix milliseconds, and how many milliseconds that group is late.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueTimeSpan(MessageQueue Queue, long MinTimeStamp, long MaxTimeStamp, long ConsumeTimeStamp, long DelayTimeMs);
+internal sealed record QueueTimeSpan(MessageQueue Queue, long MinTimeStamp, long MaxTimeStamp, long ConsumeTimeStamp, long DelayTimeMs);
 
-/// <summary>Answer to QUERY_CONSUME_TIME_SPAN (303).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/QueryConsumeTimeSpanBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
+internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
 {
     public byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("consumeTimeSpanSet");
-        json.StartArray();
+        json.StartArray("consumeTimeSpanSet");
         foreach (var span in Spans)
         {
             json.StartObject();
@@ -37,7 +33,6 @@ public sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumeTimeSpans Decode(ReadOnlySpan<byte> body)
     {
         var spans = new List<QueueTimeSpan>();

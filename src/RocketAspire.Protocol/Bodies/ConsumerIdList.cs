@@ -1,8 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Answer to GET_CONSUMER_LIST_BY_GROUP (38): the clients of a group, by which it shares out the queues.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerIdList(IReadOnlyCollection<string> ClientIds)
+internal sealed record ConsumerIdList(IReadOnlyCollection<string> ClientIds)
 {
     public byte[] Encode()
     {
@@ -13,6 +12,5 @@ public sealed record ConsumerIdList(IReadOnlyCollection<string> ClientIds)
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumerIdList Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["consumerIdList"].AsStrings());
 }

@@ -9,8 +9,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/offset/ConsumerOffsetManager.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConsumerOffsets
+internal static class ConsumerOffsets
 {
     private const char Separator = '@';
 
@@ -29,12 +28,10 @@ public static class ConsumerOffsets
             version.Write(json);
         }
 
-        json.Key("offsetTable");
-        json.StartObject();
+        json.StartObject("offsetTable");
         foreach (var ((topic, group), queues) in table)
         {
-            json.Key(topic + Separator + group);
-            json.StartObject();
+            json.StartObject(topic + Separator + group);
             foreach (var (queue, offset) in queues)
             {
                 json.Key(queue);
@@ -50,7 +47,6 @@ public static class ConsumerOffsets
     }
 
     /// <summary>Entries that aren't of the form are left out: one broken line must not cost all groups their progress.</summary>
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static Dictionary<(string Topic, string Group), Dictionary<int, long>> Decode(ReadOnlySpan<byte> body)
     {
         var table = new Dictionary<(string, string), Dictionary<int, long>>();

@@ -1,8 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>One queue as its consumer sees it. Times are Unix milliseconds, offsets are in messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProcessQueueInfo
+internal sealed record ProcessQueueInfo
 {
     public long CommitOffset { get; init; }
 
@@ -60,8 +59,7 @@ public sealed record ProcessQueueInfo
 }
 
 /// <summary>How a consumer gets on with one topic: times in milliseconds, rates a second, failures of the last hour.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeStatus(
+internal sealed record ConsumeStatus(
     double PullRT,
     double PullTPS,
     double ConsumeRT,
@@ -92,8 +90,7 @@ public sealed record ConsumeStatus(
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ConsumerRunningInfo.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerRunningInfo
+internal sealed record ConsumerRunningInfo
 {
     /// <summary>Names begin with PROP_.</summary>
     public IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();
@@ -108,14 +105,12 @@ public sealed record ConsumerRunningInfo
     /// <summary>The stacks of a Java client; null from other clients.</summary>
     public string? Jstack { get; init; }
 
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
         json.Property("jstack", Jstack);
-        json.Key("mqTable");
-        json.StartObject();
+        json.StartObject("mqTable");
         foreach (var (queue, info) in Queues)
         {
             queue.WriteKey(json);
@@ -123,12 +118,10 @@ public sealed record ConsumerRunningInfo
         }
 
         json.EndObject();
-        json.Key("properties");
-        json.StartObject();
+        json.StartObject("properties");
         foreach (var (name, value) in Properties.OrderBy(static pair => pair.Key, StringComparer.Ordinal)) json.Property(name, value);
         json.EndObject();
-        json.Key("statusTable");
-        json.StartObject();
+        json.StartObject("statusTable");
         foreach (var (topic, status) in Status)
         {
             json.Key(topic);
@@ -136,15 +129,13 @@ public sealed record ConsumerRunningInfo
         }
 
         json.EndObject();
-        json.Key("subscriptionSet");
-        json.StartArray();
+        json.StartArray("subscriptionSet");
         foreach (var subscription in Subscriptions) subscription.Write(json);
         json.EndArray();
         json.EndObject();
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumerRunningInfo Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -166,17 +157,14 @@ public sealed record ConsumerRunningInfo
 }
 
 /// <summary>What became of a message consumed on demand: answer to CONSUME_MESSAGE_DIRECTLY (309).</summary>
-/// <param name="Order">Whether the consumer is orderly.</param>
 /// <param name="AutoCommit">Always so, but for Java's oldest orderly listeners.</param>
 /// <param name="ConsumeResult">CR_SUCCESS, CR_LATER, CR_ROLLBACK, CR_COMMIT, CR_THROW_EXCEPTION or CR_RETURN_NULL.</param>
 /// <param name="Remark">The exception's text.</param>
-/// <param name="SpentTimeMills">In milliseconds.</param>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ConsumeMessageDirectlyResult.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit, string ConsumeResult, string? Remark, long SpentTimeMills)
+internal sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit, string ConsumeResult, string? Remark, long SpentTimeMills)
 {
     public byte[] Encode()
     {
@@ -191,7 +179,6 @@ public sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit, s
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumeMessageDirectlyResult Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -7,16 +7,13 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/QueryCorrectionOffsetBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
+internal sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
 {
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with bare numbers as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("correctionOffsets");
-        json.StartObject();
+        json.StartObject("correctionOffsets");
         foreach (var (queueId, offset) in Offsets)
         {
             json.Key(queueId);
@@ -28,7 +25,6 @@ public sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static CorrectionOffsets Decode(ReadOnlySpan<byte> body)
     {
         var offsets = new SortedDictionary<int, long>();

@@ -6,10 +6,8 @@ namespace RocketAspire.Protocol.Bodies;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/DataVersion.java
 /// </remarks>
 /// <param name="Timestamp">Milliseconds since 1970 of the last change.</param>
-/// <param name="Counter">Changes so far.</param>
 /// <param name="StateVersion">5.x: the term in which the change was made; 0 and unwritten in 4.x.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DataVersion(long Timestamp, long Counter, long StateVersion = 0)
+internal sealed record DataVersion(long Timestamp, long Counter, long StateVersion = 0)
 {
     public static DataVersion Zero { get; } = new(0, 0);
 

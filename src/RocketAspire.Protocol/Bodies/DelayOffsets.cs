@@ -3,15 +3,13 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// Progress of the delay levels: answer to GET_ALL_DELAY_OFFSET (45) and content of delayOffset.json: <c>{"offsetTable":{"1":12}}</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DelayOffsets
+internal static class DelayOffsets
 {
     public static byte[] Encode(IEnumerable<KeyValuePair<int, long>> offsets)
     {
         var json = new FastJsonWriter(quoteKeys: true);
         json.StartObject();
-        json.Key("offsetTable");
-        json.StartObject();
+        json.StartObject("offsetTable");
         foreach (var (level, offset) in offsets)
         {
             json.Key(level);
@@ -23,7 +21,6 @@ public static class DelayOffsets
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static SortedDictionary<int, long> Decode(ReadOnlySpan<byte> body)
     {
         var offsets = new SortedDictionary<int, long>();

@@ -1,15 +1,14 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>The text is no JSON, not even as lenient as fastjson is.</summary>
-public sealed class FastJsonException(string message) : FormatException(message);
+internal sealed class FastJsonException(string message) : FormatException(message);
 
 /// <summary>
 /// Reads JSON as Java's fastjson writes and accepts it: keys may be bare (<c>{0:"a"}</c>, <c>{name:1}</c>) and may be objects
 /// (<c>{{"queueId":0}:1}</c>), strings may be in single quotes, commas may trail.
 /// </summary>
 /// <remarks>Everything is bounded by the input's length: one 16-byte token a value, depth at most <see cref="MaxDepth"/>.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FastJson
+internal static class FastJson
 {
     public const int MaxDepth = 64;
 
@@ -28,7 +27,7 @@ public static class FastJson
     }
 }
 
-public enum FastJsonKind : byte
+internal enum FastJsonKind : byte
 {
     Undefined,
     Null,

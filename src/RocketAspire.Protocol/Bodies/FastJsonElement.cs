@@ -4,7 +4,7 @@ using System.Text;
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>A value inside a parsed text. <c>default</c> is an absent one: every reader then gives its fallback.</summary>
-public readonly struct FastJsonElement
+internal readonly struct FastJsonElement
 {
     private readonly FastJsonDocument? _document;
     private readonly int _index;

@@ -10,7 +10,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// aren't strings either bare (<c>{0:"a"}</c>, fastjson's default) or quoted, which is what a standard parser needs.
 /// The caller writes fields in alphabetical order, as fastjson sorts them.
 /// </summary>
-public sealed class FastJsonWriter
+internal sealed class FastJsonWriter
 {
     private static readonly SearchValues<char> NeedsEscape = SearchValues.Create(
         "\"\\\u0000\u0001\u0002\u0003\u0004\u0005\u0006\u0007\u0008\u0009\u000a\u000b\u000c\u000d\u000e\u000f\u0010\u0011\u0012\u0013\u0014\u0015\u0016\u0017\u0018\u0019\u001a\u001b\u001c\u001d\u001e\u001f\u007f\u2028\u2029"
@@ -25,7 +25,6 @@ public sealed class FastJsonWriter
         _buffer = buffer ?? new ArrayBufferWriter<byte>(256);
     }
 
-    /// <summary>Whether keys that aren't strings are quoted.</summary>
     public bool QuoteKeys { get; }
 
     public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
@@ -42,9 +41,21 @@ public sealed class FastJsonWriter
 
     public void StartObject() => Open((byte)'{');
 
+    public void StartObject(string key)
+    {
+        Key(key);
+        StartObject();
+    }
+
     public void EndObject() => Close((byte)'}');
 
     public void StartArray() => Open((byte)'[');
+
+    public void StartArray(string key)
+    {
+        Key(key);
+        StartArray();
+    }
 
     public void EndArray() => Close((byte)']');
 
@@ -139,11 +150,9 @@ public sealed class FastJsonWriter
         Value(value);
     }
 
-    /// <summary>An array of strings.</summary>
     public void Property(string key, IEnumerable<string> values)
     {
-        Key(key);
-        StartArray();
+        StartArray(key);
         foreach (var value in values) Value(value);
         EndArray();
     }

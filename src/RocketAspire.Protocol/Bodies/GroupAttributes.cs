@@ -6,18 +6,16 @@ namespace RocketAspire.Protocol.Bodies;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/develop/common/src/main/java/org/apache/rocketmq/common/SubscriptionGroupAttributes.java
 /// </remarks>
-public static class GroupAttributes
+internal static class GroupAttributes
 {
     /// <summary>Percent of pops that take the messages of highest priority first; the others treat all queues alike.</summary>
     public const string PriorityFactor = "priority.factor";
 
-    /// <summary>The topic whose lite topics the group reads.</summary>
     public const string LiteBindTopic = "lite.bind.topic";
 
     /// <summary><c>Exclusive</c>: a lite topic has one client of the group, the last that subscribed. Default: <c>Shared</c>.</summary>
     public const string LiteModel = "lite.sub.model";
 
-    /// <summary>Lite topics to which one client may subscribe.</summary>
     public const string LiteClientQuota = "lite.sub.client.quota";
 
     /// <summary>A client that takes over a lite topic in the exclusive model begins with the topic's first message.</summary>
@@ -41,14 +39,12 @@ public static class GroupAttributes
     public static string? LiteTopicOf(SubscriptionGroupConfig? group) =>
         Value(group, LiteBindTopic) is { Length: > 0 } topic ? topic : null;
 
-    /// <summary>The value of <see cref="LiteClientQuota"/>.</summary>
     public static int LiteQuotaOf(SubscriptionGroupConfig? group) => Number(group, LiteClientQuota, DefaultQuota);
 
     public static bool IsExclusive(SubscriptionGroupConfig? group) => Value(group, LiteModel) == Exclusive;
 
     public static bool ReadsAllLiteTopics(SubscriptionGroupConfig? group) => Value(group, LiteWildcard) is not null;
 
-    /// <summary>Whether the attribute, one of those that are true or false, is true.</summary>
     public static bool IsTrue(SubscriptionGroupConfig? group, string attribute) => Value(group, attribute) == "true";
 
     internal static string? Check(string name, string value, bool isNew, bool isDelete) =>

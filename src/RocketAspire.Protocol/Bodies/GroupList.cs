@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/GroupList.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GroupList(IReadOnlyCollection<string> Groups)
+internal sealed record GroupList(IReadOnlyCollection<string> Groups)
 {
     public byte[] Encode()
     {
@@ -17,6 +16,5 @@ public sealed record GroupList(IReadOnlyCollection<string> Groups)
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static GroupList Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["groupList"].AsStrings());
 }

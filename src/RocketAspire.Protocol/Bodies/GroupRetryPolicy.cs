@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>
 /// How long a group's failed messages wait for their next try. 5.x: brokers keep it; the proxy tells it to its clients and goes by it.
@@ -26,15 +28,13 @@ public sealed record GroupRetryPolicy
     /// <summary>Null: not set; its defaults count.</summary>
     public CustomizedRetryPolicy? Customized { get; init; }
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         if (Customized is { } customized)
         {
-            json.Key("customizedRetryPolicy");
-            json.StartObject();
-            json.Key("next");
-            json.StartArray();
+            json.StartObject("customizedRetryPolicy");
+            json.StartArray("next");
             foreach (var wait in customized.NextMs) json.Value(wait);
             json.EndArray();
             json.EndObject();
@@ -42,8 +42,7 @@ public sealed record GroupRetryPolicy
 
         if (Exponential is { } exponential)
         {
-            json.Key("exponentialRetryPolicy");
-            json.StartObject();
+            json.StartObject("exponentialRetryPolicy");
             json.Property("initial", exponential.InitialMs);
             json.Property("max", exponential.MaxMs);
             json.Property("multiplier", exponential.Multiplier);
@@ -54,7 +53,7 @@ public sealed record GroupRetryPolicy
         json.EndObject();
     }
 
-    public static GroupRetryPolicy Read(FastJsonElement json)
+    internal static GroupRetryPolicy Read(FastJsonElement json)
     {
         if (json.Kind != FastJsonKind.Object) return Default;
         var exponential = json["exponentialRetryPolicy"];

@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>How replication stands: answer to GET_BROKER_HA_STATUS (907), which mqadmin haStatus of 5.x shows.</summary>
 /// <remarks>
@@ -18,14 +20,13 @@ public sealed record HaRuntimeInfo
     /// <summary>A slave's own side; null on a master.</summary>
     public HaClientInfo? Client { get; init; }
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
         json.Key("haClientRuntimeInfo");
         (Client ?? new HaClientInfo(null, 0, 0, 0, 0)).Write(json);
-        json.Key("haConnectionInfo");
-        json.StartArray();
+        json.StartArray("haConnectionInfo");
         foreach (var connection in Connections) connection.Write(json);
         json.EndArray();
         json.Property("inSyncSlaveNums", Connections.Count(static connection => connection.InSync));
@@ -35,8 +36,7 @@ public sealed record HaRuntimeInfo
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static HaRuntimeInfo Decode(ReadOnlySpan<byte> body)
+    internal static HaRuntimeInfo Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var connections = new List<HaConnectionInfo>();

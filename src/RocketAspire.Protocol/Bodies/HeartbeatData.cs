@@ -5,14 +5,12 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/heartbeat/HeartbeatData.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HeartbeatData
+internal sealed record HeartbeatData
 {
     public string ClientId { get; init; } = "";
 
     public IReadOnlyList<ConsumerData> Consumers { get; init; } = [];
 
-    /// <summary>Names of the producer groups.</summary>
     public IReadOnlyList<string> Producers { get; init; } = [];
 
     public byte[] Encode()
@@ -20,12 +18,10 @@ public sealed record HeartbeatData
         var json = new FastJsonWriter();
         json.StartObject();
         json.Property("clientID", ClientId);
-        json.Key("consumerDataSet");
-        json.StartArray();
+        json.StartArray("consumerDataSet");
         foreach (var consumer in Consumers) consumer.Write(json);
         json.EndArray();
-        json.Key("producerDataSet");
-        json.StartArray();
+        json.StartArray("producerDataSet");
         foreach (var group in Producers)
         {
             json.StartObject();
@@ -38,7 +34,6 @@ public sealed record HeartbeatData
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static HeartbeatData Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -54,9 +49,7 @@ public sealed record HeartbeatData
     }
 }
 
-/// <summary>One consumer group of a client.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerData
+internal sealed record ConsumerData
 {
     public string GroupName { get; init; } = "";
 
@@ -79,8 +72,7 @@ public sealed record ConsumerData
         json.Property("consumeType", ConsumeType);
         json.Property("groupName", GroupName);
         json.Property("messageModel", MessageModel);
-        json.Key("subscriptionDataSet");
-        json.StartArray();
+        json.StartArray("subscriptionDataSet");
         foreach (var subscription in Subscriptions) subscription.Write(json);
         json.EndArray();
         json.Property("unitMode", UnitMode);

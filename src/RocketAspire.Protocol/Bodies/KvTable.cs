@@ -5,21 +5,18 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/KVTable.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KvTable(IReadOnlyDictionary<string, string> Table)
+internal sealed record KvTable(IReadOnlyDictionary<string, string> Table)
 {
     public byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("table");
-        json.StartObject();
+        json.StartObject("table");
         foreach (var (key, value) in Table) json.Property(key, value);
         json.EndObject();
         json.EndObject();
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static KvTable Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["table"].AsStringMap());
 }

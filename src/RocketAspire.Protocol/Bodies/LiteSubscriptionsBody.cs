@@ -1,13 +1,9 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>What a client does to its subscriptions to lite topics.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LiteAction
+internal enum LiteAction
 {
-    /// <summary>Adds these.</summary>
     PartialAdd,
 
-    /// <summary>Takes these away.</summary>
     PartialRemove,
 
     /// <summary>These are all that it has.</summary>
@@ -17,9 +13,7 @@ public enum LiteAction
     CompleteRemove,
 }
 
-/// <summary>The ways to specify where a new subscription begins.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum LiteStartKind
+internal enum LiteStartKind
 {
     /// <summary>0 where the group stopped, 1 at the first message, 2 behind the last.</summary>
     Policy,
@@ -34,30 +28,23 @@ public enum LiteStartKind
     Timestamp,
 }
 
-/// <summary>Where a new subscription begins.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LiteStart(LiteStartKind Kind, long Value)
+internal readonly record struct LiteStart(LiteStartKind Kind, long Value)
 {
     public const long First = 1;
     public const long End = 2;
 }
 
-/// <summary>One client's change of its subscriptions.</summary>
-/// <param name="Action">What it does.</param>
 /// <param name="Start">Null: where the group stopped.</param>
 /// <param name="Version">An older complete list than the last one counts for nothing.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LiteSubscriptionChange(
+internal sealed record LiteSubscriptionChange(
     LiteAction Action, string ClientId, string Group, string Topic, IReadOnlyList<string> LiteTopics, LiteStart? Start = null,
     long Version = 0);
 
-/// <summary>Body of LITE_SUBSCRIPTION_CTL (200071).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/develop/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/LiteSubscriptionCtlRequestBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChange> Changes)
+internal sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChange> Changes)
 {
     private static readonly string[] Actions = ["PARTIAL_ADD", "PARTIAL_REMOVE", "COMPLETE_ADD", "COMPLETE_REMOVE"];
     private static readonly string[] Kinds = ["POLICY", "OFFSET", "TAIL_N", "TIMESTAMP"];
@@ -66,8 +53,7 @@ public sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChange>
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("subscriptionSet");
-        json.StartArray();
+        json.StartArray("subscriptionSet");
         foreach (var change in Changes)
         {
             json.StartObject();
@@ -77,8 +63,7 @@ public sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChange>
             json.Property("liteTopicSet", change.LiteTopics);
             if (change.Start is { } start)
             {
-                json.Key("offsetOption");
-                json.StartObject();
+                json.StartObject("offsetOption");
                 json.Property("type", Kinds[(int)start.Kind]);
                 json.Property("value", start.Value);
                 json.EndObject();

@@ -1,8 +1,6 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>Body of LOCK_BATCH_MQ (41) and UNLOCK_BATCH_MQ (42).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadOnlyList<MessageQueue> Queues)
+internal sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadOnlyList<MessageQueue> Queues)
 {
     public byte[] Encode()
     {
@@ -16,7 +14,6 @@ public sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadO
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static LockBatchBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -28,8 +25,7 @@ public sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadO
 }
 
 /// <summary>Answer to LOCK_BATCH_MQ: the queues that the client holds now.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
+internal sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
 {
     public byte[] Encode()
     {
@@ -41,7 +37,6 @@ public sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static LockedQueuesBody Decode(ReadOnlySpan<byte> body) => new(ReadQueues(FastJson.Parse(body)["lockOKMQSet"]));
 
     internal static void WriteQueues(FastJsonWriter json, IReadOnlyList<MessageQueue> queues)

@@ -1,9 +1,26 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
 
-/// <summary>One queue of a topic at one broker.</summary>
-public readonly record struct MessageQueue(string Topic, string BrokerName, int QueueId)
+namespace RocketAspire.Client;
+
+/// <summary>Identifies one queue (partition) of a topic on one broker group.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="BrokerName">The name of the broker group that stores the queue.</param>
+/// <param name="QueueId">The queue's number within the topic on that broker group, starting at 0.</param>
+public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) : IComparable<MessageQueue>
 {
-    public void Write(FastJsonWriter json)
+    /// <summary>Orders queues by topic, broker name and queue id. Clients in all languages use this order to assign queues.</summary>
+    public int CompareTo(MessageQueue? other)
+    {
+        if (other is null) return 1;
+        var byTopic = string.CompareOrdinal(Topic, other.Topic);
+        if (byTopic != 0) return byTopic;
+        var byBroker = string.CompareOrdinal(BrokerName, other.BrokerName);
+        return byBroker != 0 ? byBroker : QueueId.CompareTo(other.QueueId);
+    }
+
+    public override string ToString() => $"{Topic}@{BrokerName}:{QueueId}";
+
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("brokerName", BrokerName);
@@ -13,19 +30,19 @@ public readonly record struct MessageQueue(string Topic, string BrokerName, int 
     }
 
     /// <summary>As the key of a map: Java's fastjson writes the whole object there.</summary>
-    public void WriteKey(FastJsonWriter json)
+    internal void WriteKey(FastJsonWriter json)
     {
         var key = new FastJsonWriter();
         Write(key);
         json.ObjectKey(key.Written.Span);
     }
 
-    public static MessageQueue Read(FastJsonElement json) =>
+    internal static MessageQueue Read(FastJsonElement json) =>
         new(json["topic"].AsString() ?? "", json["brokerName"].AsString() ?? "", json["queueId"].AsInt32());
 
     /// <summary>Reads a map's key, which is the object itself or a string that holds it.</summary>
     /// <exception cref="FastJsonException">A string that is no JSON.</exception>
-    public static MessageQueue ReadKey(FastJsonElement key)
+    internal static MessageQueue ReadKey(FastJsonElement key)
     {
         if (key.Kind != FastJsonKind.String) return Read(key);
         return Read(FastJson.Parse(System.Text.Encoding.UTF8.GetBytes(key.AsString() ?? "")));

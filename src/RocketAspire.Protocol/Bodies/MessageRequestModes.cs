@@ -8,8 +8,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/SetMessageRequestModeRequestBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MessageRequestMode(string Topic, string ConsumerGroup, string Mode, int PopShareQueueNum)
+internal sealed record MessageRequestMode(string Topic, string ConsumerGroup, string Mode, int PopShareQueueNum)
 {
     public const string Pull = "PULL";
     public const string Pop = "POP";
@@ -21,7 +20,6 @@ public sealed record MessageRequestMode(string Topic, string ConsumerGroup, stri
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static MessageRequestMode Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     public void Write(FastJsonWriter json)
@@ -48,19 +46,16 @@ public sealed record MessageRequestMode(string Topic, string ConsumerGroup, stri
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/MessageRequestModeSerializeWrapper.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MessageRequestModes
+internal static class MessageRequestModes
 {
     public static byte[] Encode(IEnumerable<MessageRequestMode> modes)
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("messageRequestModeMap");
-        json.StartObject();
+        json.StartObject("messageRequestModeMap");
         foreach (var topic in modes.GroupBy(static mode => mode.Topic).OrderBy(static topic => topic.Key, StringComparer.Ordinal))
         {
-            json.Key(topic.Key);
-            json.StartObject();
+            json.StartObject(topic.Key);
             foreach (var mode in topic.OrderBy(static mode => mode.ConsumerGroup, StringComparer.Ordinal))
             {
                 json.Key(mode.ConsumerGroup);
@@ -75,7 +70,6 @@ public static class MessageRequestModes
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static List<MessageRequestMode> Decode(ReadOnlySpan<byte> body)
     {
         var modes = new List<MessageRequestMode>();

@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/pop/PopCheckPoint.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PopCheckPointBody
+internal sealed record PopCheckPointBody
 {
     public const string Tag = "ck";
 
@@ -47,8 +46,7 @@ public sealed record PopCheckPointBody
         json.Property("bm", 0);
         json.Property("bn", BrokerName);
         json.Property("c", Group);
-        json.Key("d");
-        json.StartArray();
+        json.StartArray("d");
         foreach (var offset in Offsets) json.Value((long)offset);
         json.EndArray();
         json.Property("it", InvisibleTime);
@@ -64,7 +62,6 @@ public sealed record PopCheckPointBody
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static PopCheckPointBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -93,8 +90,7 @@ public sealed record PopCheckPointBody
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/pop/AckMsg.java and
 /// BatchAckMsg.java beside it.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PopAckBody
+internal sealed record PopAckBody
 {
     public const string Tag = "ack";
     public const string BatchTag = "bAck";
@@ -111,12 +107,10 @@ public sealed record PopAckBody
     /// <summary>Of the check point, in Unix milliseconds.</summary>
     public long PopTime { get; init; }
 
-    /// <summary>The messages' places in the queue.</summary>
     public IReadOnlyList<long> AckOffsets { get; init; } = [];
 
     public string BrokerName { get; init; } = "";
 
-    /// <summary>Which of the two forms it takes.</summary>
     public string TagOf => AckOffsets.Count == 1 ? Tag : BatchTag;
 
     public byte[] Encode()
@@ -126,8 +120,7 @@ public sealed record PopAckBody
         json.Property("ao", AckOffsets.Count == 1 ? AckOffsets[0] : -1);
         if (AckOffsets.Count != 1)
         {
-            json.Key("aol");
-            json.StartArray();
+            json.StartArray("aol");
             foreach (var offset in AckOffsets) json.Value(offset);
             json.EndArray();
         }
@@ -142,7 +135,6 @@ public sealed record PopAckBody
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static PopAckBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

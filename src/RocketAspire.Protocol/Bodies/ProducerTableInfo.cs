@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>One connected producer.</summary>
 /// <param name="Language">Name of its language, as in Java's enumeration.</param>
@@ -13,16 +15,14 @@ public sealed record ProducerInfo(string ClientId, string RemoteIp, string Langu
 /// </remarks>
 public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<ProducerInfo>> Groups)
 {
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("data");
-        json.StartObject();
+        json.StartObject("data");
         foreach (var (group, producers) in Groups)
         {
-            json.Key(group);
-            json.StartArray();
+            json.StartArray(group);
             foreach (var producer in producers)
             {
                 json.StartObject();
@@ -42,8 +42,7 @@ public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<Pr
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static ProducerTableInfo Decode(ReadOnlySpan<byte> body)
+    internal static ProducerTableInfo Decode(ReadOnlySpan<byte> body)
     {
         var groups = new SortedDictionary<string, IReadOnlyList<ProducerInfo>>(StringComparer.Ordinal);
         foreach (var (key, value) in FastJson.Parse(body)["data"].Properties)

@@ -1,21 +1,16 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>A consumer behind a proxy.</summary>
-/// <param name="Client">As the proxy sees it.</param>
 /// <param name="Consumer">Its group, and what it subscribes to.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProxiedConsumer(ClientConnection Client, ConsumerData Consumer);
+internal sealed record ProxiedConsumer(ClientConnection Client, ConsumerData Consumer);
 
 /// <summary>Body of our own PROXIED_CONSUMERS (7304): all consumers behind one proxy.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consumers)
+internal sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consumers)
 {
     public byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("consumers");
-        json.StartArray();
+        json.StartArray("consumers");
         foreach (var (client, consumer) in Consumers)
         {
             json.StartObject();
@@ -31,7 +26,6 @@ public sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consume
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ProxiedConsumersBody Decode(ReadOnlySpan<byte> body)
     {
         var consumers = new List<ProxiedConsumer>();

@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/QueryAssignmentRequestBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, string ClientId, string StrategyName, string MessageModel)
+internal sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, string ClientId, string StrategyName, string MessageModel)
 {
     public byte[] Encode()
     {
@@ -21,7 +20,6 @@ public sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, str
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static QueryAssignmentBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -31,17 +29,14 @@ public sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, str
     }
 }
 
-/// <summary>One queue and how to take messages from it: PULL or POP.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueAssignment(MessageQueue Queue, string Mode);
+internal sealed record QueueAssignment(MessageQueue Queue, string Mode);
 
 /// <summary>Answer to QUERY_ASSIGNMENT. Null assignments: not known, the client keeps what it has; none: the client has no queue.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/QueryAssignmentResponseBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Assignments)
+internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Assignments)
 {
     public byte[] Encode()
     {
@@ -49,8 +44,7 @@ public sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Assig
         json.StartObject();
         if (Assignments is not null)
         {
-            json.Key("messageQueueAssignments");
-            json.StartArray();
+            json.StartArray("messageQueueAssignments");
             foreach (var (queue, mode) in Assignments)
             {
                 json.StartObject();
@@ -67,7 +61,6 @@ public sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Assig
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static QueryAssignmentAnswer Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body)["messageQueueAssignments"];

@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>One entry of a consume queue: where its record stands in the log (bytes), how long it is, and its tag code.</summary>
 public readonly record struct ConsumeQueueData(long PhysicOffset, int PhysicSize, long TagsCode);
@@ -22,15 +24,14 @@ public sealed record QueryConsumeQueueBody
 
     public long MinQueueIndex { get; init; }
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         json.StartObject();
         json.Property("filterData", FilterData);
         json.Property("maxQueueIndex", MaxQueueIndex);
         json.Property("minQueueIndex", MinQueueIndex);
-        json.Key("queueData");
-        json.StartArray();
+        json.StartArray("queueData");
         foreach (var entry in Entries)
         {
             json.StartObject();
@@ -52,8 +53,7 @@ public sealed record QueryConsumeQueueBody
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static QueryConsumeQueueBody Decode(ReadOnlySpan<byte> body)
+    internal static QueryConsumeQueueBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var entries = new List<ConsumeQueueData>();

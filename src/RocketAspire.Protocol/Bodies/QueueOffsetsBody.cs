@@ -6,10 +6,8 @@ namespace RocketAspire.Protocol.Bodies;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ResetOffsetBody.java
 /// and ResetOffsetBodyForC.java beside it.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, long>> Offsets)
+internal sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, long>> Offsets)
 {
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
@@ -25,8 +23,7 @@ public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, l
     {
         var json = new FastJsonWriter();
         json.StartObject();
-        json.Key("offsetTable");
-        json.StartArray();
+        json.StartArray("offsetTable");
         foreach (var (queue, offset) in Offsets)
         {
             json.StartObject();
@@ -42,7 +39,6 @@ public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, l
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static QueueOffsetsBody Decode(ReadOnlySpan<byte> body) => new(ReadMap(FastJson.Parse(body)["offsetTable"]));
 
     internal static void WriteMap(FastJsonWriter json, IReadOnlyList<KeyValuePair<MessageQueue, long>> offsets)
@@ -70,19 +66,16 @@ public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, l
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/GetConsumerStatusBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsumerStatusBody(
+internal sealed record ConsumerStatusBody(
     IReadOnlyList<KeyValuePair<string, IReadOnlyList<KeyValuePair<MessageQueue, long>>>> Clients,
     IReadOnlyList<KeyValuePair<MessageQueue, long>> Own
 )
 {
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("consumerTable");
-        json.StartObject();
+        json.StartObject("consumerTable");
         foreach (var (clientId, offsets) in Clients)
         {
             json.Key(clientId);
@@ -96,7 +89,6 @@ public sealed record ConsumerStatusBody(
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static ConsumerStatusBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -5,7 +5,6 @@ using System.Text;
 
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>Body of REGISTER_BROKER (103).</summary>
 /// <remarks>
 /// Compressed (zlib over big-endian lengths and texts):
 /// <code>
@@ -15,8 +14,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/RegisterBrokerBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RegisterBrokerBody
+internal sealed record RegisterBrokerBody
 {
     /// <summary>Most bytes that a compressed body may inflate to: room for half a million topics.</summary>
     public const int MaxInflatedBytes = 64 * 1024 * 1024;

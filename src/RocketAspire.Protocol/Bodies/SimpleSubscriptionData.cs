@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>A subscription in a group's settings, from 5.x on. Brokers don't enforce it.</summary>
 /// <remarks>
@@ -7,7 +9,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// </remarks>
 public sealed record SimpleSubscriptionData(string? Topic, string? ExpressionType, string? Expression, long Version)
 {
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("expression", Expression);
@@ -17,6 +19,6 @@ public sealed record SimpleSubscriptionData(string? Topic, string? ExpressionTyp
         json.EndObject();
     }
 
-    public static SimpleSubscriptionData Read(FastJsonElement json) =>
+    internal static SimpleSubscriptionData Read(FastJsonElement json) =>
         new(json["topic"].AsString(), json["expressionType"].AsString(), json["expression"].AsString(), json["version"].AsInt64());
 }

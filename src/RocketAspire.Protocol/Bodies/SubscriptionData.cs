@@ -1,6 +1,7 @@
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Protocol.Bodies;
+namespace RocketAspire.Client;
 
 /// <summary>A consumer group's subscription to a topic.</summary>
 /// <remarks>
@@ -33,15 +34,15 @@ public sealed record SubscriptionData
     public bool IsTagType => IsTag(ExpressionType);
 
     /// <summary>Whether both select the same messages of a topic: the order of tags means nothing.</summary>
-    public bool SelectsSame(SubscriptionData other) =>
+    internal bool SelectsSame(SubscriptionData other) =>
         IsTagType && other.IsTagType
             ? Tags.ToHashSet(StringComparer.Ordinal).SetEquals(other.Tags)
             : ExpressionType == other.ExpressionType && SubString == other.SubString;
 
-    public static bool IsTag(string? expressionType) => string.IsNullOrEmpty(expressionType) || expressionType == Tag;
+    internal static bool IsTag(string? expressionType) => string.IsNullOrEmpty(expressionType) || expressionType == Tag;
 
     /// <summary>Reads an expression as it comes in a pull. False when there is neither a tag nor a "*" in it.</summary>
-    public static bool TryBuild(string topic, string? expression, string? expressionType, out SubscriptionData subscription)
+    internal static bool TryBuild(string topic, string? expression, string? expressionType, out SubscriptionData subscription)
     {
         subscription = new SubscriptionData { Topic = topic };
         if (!IsTag(expressionType))
@@ -57,12 +58,11 @@ public sealed record SubscriptionData
         return true;
     }
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("classFilterMode", ClassFilterMode);
-        json.Key("codeSet");
-        json.StartArray();
+        json.StartArray("codeSet");
         foreach (var code in Codes) json.Value(code);
         json.EndArray();
         json.Property("expressionType", ExpressionType);
@@ -73,7 +73,7 @@ public sealed record SubscriptionData
         json.EndObject();
     }
 
-    public static SubscriptionData Read(FastJsonElement json)
+    internal static SubscriptionData Read(FastJsonElement json)
     {
         var codes = new List<int>();
         foreach (var item in json["codeSet"].Items) codes.Add(item.AsInt32());

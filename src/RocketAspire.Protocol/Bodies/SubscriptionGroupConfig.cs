@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>
 /// A consumer group's settings: body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200) and of GET_SUBSCRIPTIONGROUP_CONFIG (352).
@@ -49,21 +51,19 @@ public sealed record SubscriptionGroupConfig
     /// <summary>5.x attributes; null when there are none. In a request: changes, keys with their signs.</summary>
     public SortedDictionary<string, string>? Attributes { get; init; }
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         Write(json);
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static SubscriptionGroupConfig Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body), "");
+    internal static SubscriptionGroupConfig Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body), "");
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
-        json.Key("attributes");
-        json.StartObject();
+        json.StartObject("attributes");
         foreach (var (key, value) in Attributes ?? []) json.Property(key, value);
         json.EndObject();
         json.Property("brokerId", BrokerId);
@@ -81,8 +81,7 @@ public sealed record SubscriptionGroupConfig
         json.Property("retryQueueNums", RetryQueueNums);
         if (SubscriptionDataSet is { } subscriptions)
         {
-            json.Key("subscriptionDataSet");
-            json.StartArray();
+            json.StartArray("subscriptionDataSet");
             foreach (var subscription in subscriptions) subscription.Write(json);
             json.EndArray();
         }
@@ -92,7 +91,7 @@ public sealed record SubscriptionGroupConfig
     }
 
     /// <param name="name">The name to use when the object lacks one (the key under which it stood).</param>
-    public static SubscriptionGroupConfig Read(FastJsonElement json, string name) => new()
+    internal static SubscriptionGroupConfig Read(FastJsonElement json, string name) => new()
     {
         GroupName = json["groupName"].AsString() ?? name,
         ConsumeEnable = json["consumeEnable"].AsBoolean(true),
@@ -121,45 +120,5 @@ public sealed record SubscriptionGroupConfig
         var list = new List<SimpleSubscriptionData>();
         foreach (var item in json.Items) list.Add(SimpleSubscriptionData.Read(item));
         return list;
-    }
-}
-
-/// <summary>
-/// All groups with the table's version: answer to GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201) and content of subscriptionGroup.json.
-/// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SubscriptionGroupAndVersion(DataVersion DataVersion, IReadOnlyDictionary<string, SubscriptionGroupConfig> Groups)
-{
-    public byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        json.StartObject();
-        json.Key("dataVersion");
-        DataVersion.Write(json);
-        json.Key("subscriptionGroupTable");
-        json.StartObject();
-        foreach (var (name, group) in Groups)
-        {
-            json.Key(name);
-            group.Write(json);
-        }
-
-        json.EndObject();
-        json.EndObject();
-        return json.ToArray();
-    }
-
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static SubscriptionGroupAndVersion Decode(ReadOnlySpan<byte> body)
-    {
-        var json = FastJson.Parse(body);
-        var groups = new SortedDictionary<string, SubscriptionGroupConfig>(StringComparer.Ordinal);
-        foreach (var (key, value) in json["subscriptionGroupTable"].Properties)
-        {
-            if (key.AsString() is not { Length: > 0 } name || value.Kind != FastJsonKind.Object) continue;
-            groups[name] = SubscriptionGroupConfig.Read(value, name);
-        }
-
-        return new(DataVersion.Read(json["dataVersion"]), groups);
     }
 }

@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/QuerySubscriptionResponseBody.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SubscriptionOfGroup(string Group, string Topic, SubscriptionData? Subscription)
+internal sealed record SubscriptionOfGroup(string Group, string Topic, SubscriptionData? Subscription)
 {
     public byte[] Encode()
     {
@@ -24,7 +23,6 @@ public sealed record SubscriptionOfGroup(string Group, string Topic, Subscriptio
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static SubscriptionOfGroup Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -6,11 +6,9 @@ namespace RocketAspire.Protocol.Bodies;
 /// How an elected leader of our engine got its role, as it reports in its runtime information. Elections are shorter than any poll, so only
 /// the leader can measure them. Apache's brokers report none of this.
 /// </summary>
-/// <param name="Term">The term that it leads.</param>
 /// <param name="Age">The time since it began to take messages.</param>
 /// <param name="Gap">The time from its last contact with a leader until then; null when it has known none since its start.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Takeover(int Term, TimeSpan Age, TimeSpan? Gap)
+internal sealed record Takeover(int Term, TimeSpan Age, TimeSpan? Gap)
 {
     private const string TermKey = "leaderTerm";
     private const string AgeKey = "leaderAgeMs";

@@ -10,7 +10,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/attribute/AttributeUtil.java
 /// </remarks>
-public static class TopicAttributes
+internal static class TopicAttributes
 {
     public const string MessageType = "message.type";
     public const string QueueType = "queue.type";
@@ -20,10 +20,8 @@ public static class TopicAttributes
     /// <summary>Minutes that a lite topic lives after its last message; -1: as long as its messages.</summary>
     public const string LiteExpiration = "lite.topic.expiration";
 
-    /// <summary>The <see cref="MessageType"/> of a topic that has lite topics.</summary>
     public const string LiteType = "LITE";
 
-    /// <summary>The <see cref="MessageType"/> of a topic whose queues are priorities.</summary>
     public const string PriorityType = "PRIORITY";
 
     private static readonly string[] MessageTypes =
@@ -31,7 +29,6 @@ public static class TopicAttributes
 
     /// <summary>Reads <c>+key1=value1,-key2</c> into keys that keep their signs.</summary>
     /// <param name="text">Null or empty: no changes.</param>
-    /// <param name="changes">The changes, or null.</param>
     /// <returns>What is wrong in Apache's words, or null.</returns>
     public static string? TryParse(string? text, out SortedDictionary<string, string>? changes)
     {
@@ -48,11 +45,9 @@ public static class TopicAttributes
         return null;
     }
 
-    /// <summary>Applies changes to the attributes that a topic has.</summary>
     /// <param name="current">What it has; null: nothing.</param>
     /// <param name="changes">Keys with their signs.</param>
     /// <param name="isNew">The topic is being created: nothing can be taken away, and what never changes can be set.</param>
-    /// <param name="result">The attributes afterwards, or null when there are none.</param>
     /// <returns>What is wrong in Apache's words, or null.</returns>
     public static string? TryChange(
         IReadOnlyDictionary<string, string>? current,

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Protocol.Bodies;
+namespace RocketAspire.Client;
 
 /// <summary>Permission bits of topics and queues.</summary>
 /// <remarks>
@@ -15,17 +16,6 @@ public static class PermName
     public const int Read = 4;
     public const int Priority = 8;
     public const int ReadWrite = Read | Write;
-}
-
-/// <summary>Bits of a topic's system flag.</summary>
-/// <remarks>
-/// Source:
-/// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/sysflag/TopicSysFlag.java
-/// </remarks>
-public static class TopicSysFlag
-{
-    public const int Unit = 1;
-    public const int UnitSub = 2;
 }
 
 /// <summary>A topic as one broker has it.</summary>
@@ -48,7 +38,7 @@ public sealed record TopicConfig
     /// <summary>SINGLE_TAG or MULTI_TAG.</summary>
     public string TopicFilterType { get; init; } = "SINGLE_TAG";
 
-    /// <summary>Bits of <see cref="Bodies.TopicSysFlag"/>.</summary>
+    /// <summary>Bits of <c>TopicSysFlag</c>.</summary>
     public int TopicSysFlag { get; init; }
 
     public bool Order { get; init; }
@@ -56,22 +46,21 @@ public sealed record TopicConfig
     /// <summary>5.x attributes such as message.type; null when there are none, and then not written.</summary>
     public SortedDictionary<string, string>? Attributes { get; init; }
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         Write(json);
         return json.ToArray();
     }
 
-    public static TopicConfig Decode(ReadOnlySpan<byte> json) => Read(FastJson.Parse(json), "");
+    internal static TopicConfig Decode(ReadOnlySpan<byte> json) => Read(FastJson.Parse(json), "");
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         if (Attributes is { Count: > 0 } attributes)
         {
-            json.Key("attributes");
-            json.StartObject();
+            json.StartObject("attributes");
             foreach (var (key, value) in attributes) json.Property(key, value);
             json.EndObject();
         }
@@ -87,7 +76,7 @@ public sealed record TopicConfig
     }
 
     /// <param name="name">The name to use when the object lacks one (the key under which it stood).</param>
-    public static TopicConfig Read(FastJsonElement json, string name)
+    internal static TopicConfig Read(FastJsonElement json, string name)
     {
         var attributes = json["attributes"].AsStringMap();
         return new TopicConfig
@@ -104,7 +93,7 @@ public sealed record TopicConfig
     }
 
     /// <summary>The blank-separated form of compressed register bodies: <c>name read write perm filterType [attributes]</c>.</summary>
-    public string ToText()
+    internal string ToText()
     {
         var text = string.Create(CultureInfo.InvariantCulture, $"{TopicName} {ReadQueueNums} {WriteQueueNums} {Perm} {TopicFilterType}");
         if (Attributes is not { Count: > 0 } attributes) return text;
@@ -116,7 +105,7 @@ public sealed record TopicConfig
     }
 
     /// <summary>Null when the text isn't of that form.</summary>
-    public static TopicConfig? FromText(string text)
+    internal static TopicConfig? FromText(string text)
     {
         var parts = text.Split(' ', 6);
         if (parts.Length < 5 || parts[0].Length == 0) return null;

@@ -7,8 +7,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/TopicConfigSerializeWrapper.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TopicConfigAndVersion
+internal sealed record TopicConfigAndVersion
 {
     public DataVersion DataVersion { get; init; } = DataVersion.Zero;
 
@@ -21,7 +20,6 @@ public sealed record TopicConfigAndVersion
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static TopicConfigAndVersion Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     public void Write(FastJsonWriter json)
@@ -29,8 +27,7 @@ public sealed record TopicConfigAndVersion
         json.StartObject();
         json.Key("dataVersion");
         DataVersion.Write(json);
-        json.Key("topicConfigTable");
-        json.StartObject();
+        json.StartObject("topicConfigTable");
         foreach (var (name, topic) in TopicConfigTable)
         {
             json.Key(name);

@@ -1,12 +1,11 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>Names of topics: answer to 206, 224, 304, 305 and 311 to 313.</summary>
+/// <summary>Names of topics: answer to 206, 224, 304, 305 and 311 to 313, and since 5.5.1 the body of 5002.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/TopicList.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TopicList(IReadOnlyCollection<string> Topics, string? BrokerAddr = null)
+internal sealed record TopicList(IReadOnlyCollection<string> Topics, string? BrokerAddr = null)
 {
     public byte[] Encode()
     {
@@ -18,7 +17,6 @@ public sealed record TopicList(IReadOnlyCollection<string> Topics, string? Broke
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static TopicList Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>Queues of a topic on one broker group.</summary>
 /// <remarks>
@@ -16,10 +18,10 @@ public sealed record QueueData
     /// <summary>Bits of <see cref="PermName"/>.</summary>
     public int Perm { get; init; }
 
-    /// <summary>Bits of <see cref="Bodies.TopicSysFlag"/>.</summary>
+    /// <summary>Bits of <c>TopicSysFlag</c>.</summary>
     public int TopicSysFlag { get; init; }
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("brokerName", BrokerName);
@@ -30,7 +32,7 @@ public sealed record QueueData
         json.EndObject();
     }
 
-    public static QueueData Read(FastJsonElement json) => new()
+    internal static QueueData Read(FastJsonElement json) => new()
     {
         BrokerName = json["brokerName"].AsString() ?? "",
         ReadQueueNums = json["readQueueNums"].AsInt32(),
@@ -65,7 +67,7 @@ public sealed record BrokerData
     /// <summary>The master's address, or null while the group has none.</summary>
     public string? MasterAddress => BrokerAddrs.GetValueOrDefault(MasterId);
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Key("brokerAddrs");
@@ -78,7 +80,7 @@ public sealed record BrokerData
         json.EndObject();
     }
 
-    public static BrokerData Read(FastJsonElement json) => new()
+    internal static BrokerData Read(FastJsonElement json) => new()
     {
         Cluster = json["cluster"].AsString() ?? "",
         BrokerName = json["brokerName"].AsString() ?? "",
@@ -113,29 +115,25 @@ public sealed record TopicRouteData
 
     /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's bare form, which clients before 4.9.4
     /// expect.</param>
-    public byte[] Encode(bool quoteKeys)
+    internal byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("brokerDatas");
-        json.StartArray();
+        json.StartArray("brokerDatas");
         foreach (var broker in BrokerDatas) broker.Write(json);
         json.EndArray();
-        json.Key("filterServerTable");
-        json.StartObject();
+        json.StartObject("filterServerTable");
         foreach (var (address, servers) in FilterServerTable) json.Property(address, servers);
         json.EndObject();
         json.Property("orderTopicConf", OrderTopicConf);
-        json.Key("queueDatas");
-        json.StartArray();
+        json.StartArray("queueDatas");
         foreach (var queue in QueueDatas) queue.Write(json);
         json.EndArray();
         json.EndObject();
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static TopicRouteData Decode(ReadOnlySpan<byte> body)
+    internal static TopicRouteData Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
         var queues = new List<QueueData>();

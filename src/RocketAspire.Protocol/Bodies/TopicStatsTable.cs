@@ -1,23 +1,12 @@
 namespace RocketAspire.Protocol.Bodies;
 
-/// <summary>First and one past the last message of a queue, and when the last was stored (Unix milliseconds, 0: never).</summary>
-/// <remarks>
-/// Source:
-/// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/admin/TopicStatsTable.java
-/// </remarks>
-public sealed record TopicOffset(long MinOffset, long MaxOffset, long LastUpdateTimestamp);
-
-/// <summary>Answer to GET_TOPIC_STATS_INFO (202).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, TopicOffset>> Queues)
+internal sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, TopicOffset>> Queues)
 {
-    /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
     public byte[] Encode(bool quoteKeys)
     {
         var json = new FastJsonWriter(quoteKeys);
         json.StartObject();
-        json.Key("offsetTable");
-        json.StartObject();
+        json.StartObject("offsetTable");
         foreach (var (queue, offset) in Queues)
         {
             queue.WriteKey(json);
@@ -33,7 +22,6 @@ public sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, To
         return json.ToArray();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
     public static TopicStatsTable Decode(ReadOnlySpan<byte> body)
     {
         var queues = new List<KeyValuePair<MessageQueue, TopicOffset>>();

@@ -1,4 +1,6 @@
-namespace RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client;
 
 /// <summary>A user of ACL 2.0 as requests and answers carry it (3001 to 3005). What is null is left as it is by an update.</summary>
 /// <param name="Username">What requests name as their AccessKey.</param>
@@ -16,14 +18,14 @@ public sealed record UserInfo(string? Username, string? Password = null, string?
     public const string Enable = "enable";
     public const string Disable = "disable";
 
-    public byte[] Encode()
+    internal byte[] Encode()
     {
         var json = new FastJsonWriter();
         Write(json);
         return json.ToArray();
     }
 
-    public static byte[] EncodeList(IEnumerable<UserInfo> users)
+    internal static byte[] EncodeList(IEnumerable<UserInfo> users)
     {
         var json = new FastJsonWriter();
         json.StartArray();
@@ -32,7 +34,7 @@ public sealed record UserInfo(string? Username, string? Password = null, string?
         return json.ToArray();
     }
 
-    public void Write(FastJsonWriter json)
+    internal void Write(FastJsonWriter json)
     {
         json.StartObject();
         json.Property("password", Password);
@@ -42,12 +44,10 @@ public sealed record UserInfo(string? Username, string? Password = null, string?
         json.EndObject();
     }
 
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static UserInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
+    internal static UserInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     /// <summary>An empty body is an empty list.</summary>
-    /// <exception cref="FastJsonException">Not JSON.</exception>
-    public static List<UserInfo> DecodeList(ReadOnlySpan<byte> body)
+    internal static List<UserInfo> DecodeList(ReadOnlySpan<byte> body)
     {
         var users = new List<UserInfo>();
         if (body.IsEmpty) return users;
@@ -55,7 +55,7 @@ public sealed record UserInfo(string? Username, string? Password = null, string?
         return users;
     }
 
-    public static UserInfo Read(FastJsonElement user) =>
+    internal static UserInfo Read(FastJsonElement user) =>
         new(user["username"].AsString(), user["password"].AsString(), user["userType"].AsString(), user["userStatus"].AsString());
 
     /// <summary>Without the password, which has no place in a log.</summary>

@@ -22,16 +22,12 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one with CONTAINS, STARTSWITH and ENDSWITH in SQL92.</summary>
     public static ApacheRelease FirstWithTextOperators { get; } = new(5, 1, 3);
 
-    /// <summary>The first one with ACL 2.0.</summary>
     public static ApacheRelease FirstWithUsers { get; } = new(5, 3, 0);
 
-    /// <summary>The first one that changes several topics with one request.</summary>
     public static ApacheRelease FirstWithTopicLists { get; } = new(5, 3, 0);
 
-    /// <summary>The first one that changes several groups with one request.</summary>
     public static ApacheRelease FirstWithGroupLists { get; } = new(5, 3, 1);
 
-    /// <summary>The first one that ignores <c>aclEnable</c>.</summary>
     public static ApacheRelease FirstWithoutAclFiles { get; } = new(5, 3, 3);
 
     /// <summary>It also brought attributes of groups.</summary>
@@ -104,7 +100,6 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>
     /// The least release that a header's version proves: it tells only pop, priorities and Lite topics apart. Null when it has none.
     /// </summary>
-    /// <param name="ordinal">The position in Apache's enumeration of releases.</param>
     public static ApacheRelease? OfHeader(int ordinal) => ordinal switch
     {
         0 => null,
@@ -124,7 +119,6 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     public bool Reads(BrokerConfKey key) =>
         key.Versions.HasFlag(Major < 5 ? ConfVersions.V4 : ConfVersions.V5) && ApacheReleases.IsInRange(key.Name, this);
 
-    /// <summary>Whether its proxy reads a key that RocketAspire generates.</summary>
     public bool ProxyReads(string key) => ApacheReleases.IsInRangeOfProxy(key, this);
 
     public int CompareTo(ApacheRelease other) => (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));

@@ -1,5 +1,4 @@
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Config;
 
@@ -7,8 +6,7 @@ namespace RocketAspire.Protocol.Config;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/auth/src/main/java/org/apache/rocketmq/auth/config/AuthConfig.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AuthConf
+internal static class AuthConf
 {
     private static readonly ConfKeyTable Table = new();
 
@@ -92,6 +90,37 @@ public static class AuthConf
     public static IReadOnlyList<BrokerConfKey> Declared => Table.Keys;
 
     public static BrokerConfKey? Find(string name) => ByName.GetValueOrDefault(name);
+
+    /// <summary>The account of <see cref="InitAuthenticationUser"/>; null when none is set.</summary>
+    /// <exception cref="FastJsonException">It isn't JSON, or one of the two keys is missing.</exception>
+    internal static AclCredentials? ReadFirstUser(BrokerSettings settings)
+    {
+        if (settings.Get(InitAuthenticationUser) is not { Length: > 0 } text) return null;
+        var user = UserInfo.Decode(System.Text.Encoding.UTF8.GetBytes(text));
+        return string.IsNullOrWhiteSpace(user.Username) || string.IsNullOrWhiteSpace(user.Password)
+            ? throw new FastJsonException("username and password are needed")
+            : new AclCredentials(user.Username, user.Password);
+    }
+
+    /// <param name="problem">A setting that names no account. The parser's words may have a piece of the secret, so it has others.</param>
+    internal static List<AclCredentials> ReadFirstUsers(BrokerSettings settings, out (BrokerConfKey Key, string Text)? problem)
+    {
+        problem = null;
+        var users = new List<AclCredentials>();
+        var key = InitAuthenticationUser;
+        try
+        {
+            if (ReadFirstUser(settings) is { } first) users.Add(first);
+            key = InnerClientAuthenticationCredentials;
+            if (ReadInnerCredentials(settings) is { } inner) users.Add(inner);
+        }
+        catch (FastJsonException)
+        {
+            problem = (key, $"must be JSON, {key.Meaning![key.Meaning.IndexOf('{')..]}");
+        }
+
+        return users;
+    }
 
     /// <summary>The account of <see cref="InnerClientAuthenticationCredentials"/>; null when none is set.</summary>
     /// <exception cref="FastJsonException">It isn't JSON, or one of the two keys is missing.</exception>

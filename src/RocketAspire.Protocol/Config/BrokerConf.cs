@@ -1,8 +1,6 @@
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>Which part a broker plays in its group.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BrokerRole
+internal enum BrokerRole
 {
     /// <summary>A master that answers once its own log has the message.</summary>
     AsyncMaster,
@@ -10,13 +8,10 @@ public enum BrokerRole
     /// <summary>A master that answers once enough slaves have the message too.</summary>
     SyncMaster,
 
-    /// <summary>A copy of a master.</summary>
     Slave,
 }
 
-/// <summary>When a message counts as stored.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FlushDiskType
+internal enum FlushDiskType
 {
     /// <summary>Once the operating system has it; the disk follows.</summary>
     AsyncFlush,
@@ -33,8 +28,7 @@ public enum FlushDiskType
 /// Sources: BrokerConfig, MessageStoreConfig, NettyServerConfig and NettyClientConfig of
 /// <c>https://github.com/apache/rocketmq/tree/rocketmq-all-4.9.8</c> and <c>https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3</c>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BrokerConf
+internal static class BrokerConf
 {
     private const string Later = "not part of the embedded node yet";
     private const string OwnWay = "the embedded node manages this itself";
@@ -375,7 +369,6 @@ public static class BrokerConf
     /// </summary>
     public static IEnumerable<BrokerConfKey> Undeclared => ApacheKeys.All.Values.Concat(TlsConf.Declared).Concat(AuthConf.Declared);
 
-    /// <summary>Looks a key up by its exact name.</summary>
     public static BrokerConfKey? Find(string name) =>
         ByName.TryGetValue(name, out var key) ? key : TlsConf.Find(name) ?? AuthConf.Find(name) ?? ApacheKeys.All.GetValueOrDefault(name);
 

@@ -2,25 +2,18 @@ using System.Globalization;
 
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>How the text of a value is read.</summary>
-public enum ConfKind
+internal enum ConfKind
 {
-    /// <summary>A 32 bit whole number.</summary>
     Int,
 
-    /// <summary>A 64 bit whole number.</summary>
     Long,
 
-    /// <summary><c>true</c> or <c>false</c>.</summary>
     Bool,
 
-    /// <summary>A number with a decimal point.</summary>
     Double,
 
-    /// <summary>Any text.</summary>
     Text,
 
-    /// <summary>One of <see cref="BrokerConfKey.Choices"/>, upper case.</summary>
     Choice,
 }
 
@@ -29,7 +22,7 @@ public enum ConfKind
 /// <see cref="BrokerConfKey.FirstRelease"/>.
 /// </summary>
 [Flags]
-public enum ConfVersions
+internal enum ConfVersions
 {
     None = 0,
 
@@ -39,7 +32,6 @@ public enum ConfVersions
     /// <summary>Apache RocketMQ 5.</summary>
     V5 = 2,
 
-    /// <summary>Both lines of Apache RocketMQ.</summary>
     Both = V4 | V5,
 
     /// <summary>RocketAspire's own node only; Apache's broker skips it without a word.</summary>
@@ -47,7 +39,7 @@ public enum ConfVersions
 }
 
 /// <summary>One key of <c>broker.conf</c> (or of a name server's file): what it is called, what it may hold and what it means.</summary>
-public abstract class BrokerConfKey(string name, ConfKind kind)
+internal abstract class BrokerConfKey(string name, ConfKind kind)
 {
     public string Name { get; } = name;
 
@@ -82,7 +74,6 @@ public abstract class BrokerConfKey(string name, ConfKind kind)
     /// <summary>The same for a number above the range.</summary>
     internal Func<long, long>? AboveRange { get; init; }
 
-    /// <summary>All values of a <see cref="ConfKind.Choice"/>.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
     /// <summary>Why the embedded node goes its own way and doesn't look at this key; null when it honours it.</summary>
@@ -104,7 +95,6 @@ public abstract class BrokerConfKey(string name, ConfKind kind)
     /// <summary>What Apache's nodes do with a value that they can't read, behind "then".</summary>
     public string Fallback => Kind == ConfKind.Bool ? "reads false" : $"keeps its default {Default}";
 
-    /// <summary>Checks a value as it stands in a file.</summary>
     /// <returns>What is wrong with it in one clause, or null.</returns>
     public string? Check(string text)
     {
@@ -160,7 +150,7 @@ public abstract class BrokerConfKey(string name, ConfKind kind)
 }
 
 /// <summary>A key whose values are of type <typeparamref name="T"/>: both reading and writing go through it.</summary>
-public sealed class BrokerConfKey<T> : BrokerConfKey
+internal sealed class BrokerConfKey<T> : BrokerConfKey
 {
     private readonly Func<string, T> _parse;
     private readonly Func<T, string> _format;
@@ -178,7 +168,6 @@ public sealed class BrokerConfKey<T> : BrokerConfKey
     /// <summary>Reads a value; an unset or broken one is <see cref="DefaultValue"/>.</summary>
     public T Parse(string? text) => text is null || Check(text) is not null ? DefaultValue : _parse(WithinRange(text.Trim()));
 
-    /// <summary>The pair as it is written into a file.</summary>
     public KeyValuePair<string, string> With(T value) => new(Name, _format(value));
 
     /// <summary>A value as a file writes it.</summary>

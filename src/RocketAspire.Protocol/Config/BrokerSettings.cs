@@ -1,6 +1,6 @@
 namespace RocketAspire.Protocol.Config;
 
-public enum ConfSeverity
+internal enum ConfSeverity
 {
     /// <summary>The node starts and goes another way than the file's author meant.</summary>
     Warning,
@@ -9,17 +9,15 @@ public enum ConfSeverity
     Error,
 }
 
-/// <summary>One thing that is wrong with a file.</summary>
 /// <param name="Line">From 1; 0 when it belongs to no line.</param>
-/// <param name="Severity">Whether a node can start with it.</param>
 /// <param name="Message">What is wrong and what to write instead, in one line, without the key.</param>
-public sealed record ConfProblem(int Line, ConfSeverity Severity, string Key, string Message)
+internal sealed record ConfProblem(int Line, ConfSeverity Severity, string Key, string Message)
 {
     public override string ToString() => Line > 0 ? $"line {Line}: {Key}: {Message}" : $"{Key}: {Message}";
 }
 
 /// <summary>A node's settings as read from its file: typed values, with defaults where nothing is written.</summary>
-public sealed class BrokerSettings
+internal sealed class BrokerSettings
 {
     /// <summary>With more unknown keys than this, no similar keys are suggested: the file is of something else.</summary>
     private const int MostGuesses = 50;
@@ -35,7 +33,6 @@ public sealed class BrokerSettings
         _release = BrokerConf.BehaveLike.Parse(file.Get(BrokerConf.BehaveLike.Name));
     }
 
-    /// <summary>The pairs that the settings were read from.</summary>
     public PropertiesFile File => _file;
 
     /// <summary>

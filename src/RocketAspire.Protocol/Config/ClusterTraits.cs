@@ -6,7 +6,6 @@ internal enum ClusterTraits
 {
     None = 0,
 
-    /// <summary>A broker group has slaves or followers.</summary>
     Replicas = 1 << 0,
 
     DLedger = 1 << 1,
@@ -21,7 +20,6 @@ internal enum ClusterTraits
 
     Proxy = 1 << 5,
 
-    /// <summary>The brokers store a topic with a kind or another attribute.</summary>
     TopicAttributes = 1 << 6,
 
     LiteTopics = 1 << 7,
@@ -32,6 +30,5 @@ internal enum ClusterTraits
     /// <summary>Apache's nodes run, or may run, on Linux on arm64, in containers or on hosts.</summary>
     LinuxArm64 = 1 << 9,
 
-    /// <summary>A declared consumer group pops.</summary>
     PoppingGroups = 1 << 10,
 }

@@ -100,7 +100,6 @@ internal sealed class ConfKeyTable
 
     /// <param name="value">Its default; null when the node works it out at start (read as the empty text).</param>
     /// <param name="meaning">One line.</param>
-    /// <param name="versions">The versions that read the key.</param>
     /// <param name="notHonoured">Why the embedded node doesn't.</param>
     public BrokerConfKey<string> Text(
         string name,

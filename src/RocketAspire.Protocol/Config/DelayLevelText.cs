@@ -2,7 +2,6 @@ using System.Globalization;
 
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>The form of the setting messageDelayLevel.</summary>
 internal static class DelayLevelText
 {
     public const string Default = "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";

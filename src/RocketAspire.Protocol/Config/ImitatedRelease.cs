@@ -6,7 +6,7 @@ namespace RocketAspire.Protocol.Config;
 /// <remarks>
 /// Clients infer a broker's features from the version and the language in its headers, so such a node also reports Java as its language.
 /// </remarks>
-public sealed class ImitatedRelease
+internal sealed class ImitatedRelease
 {
     // They say how the node is operated, not what its clients see. Ignoring bindAddress would also open ports.
     private static readonly string[] Operational =
@@ -21,13 +21,10 @@ public sealed class ImitatedRelease
         Sender = new(LanguageCode.Java, protocolVersion);
     }
 
-    /// <summary>Follows 4.9.8.</summary>
     public static ImitatedRelease V4_9 { get; } = new(new(4, 9, 8), RocketMQVersion.V4_9_8);
 
-    /// <summary>Follows 5.3.3.</summary>
     public static ImitatedRelease V5_3 { get; } = new(new(5, 3, 3), RocketMQVersion.V5_3_3);
 
-    /// <summary>Follows 5.5.0.</summary>
     public static ImitatedRelease V5_5 { get; } = new(new(5, 5, 0), RocketMQVersion.V5_5_0) { LeaderKeepsOwnAddress = true };
 
     public static IReadOnlyList<ImitatedRelease> All { get; } = [V4_9, V5_3, V5_5];
@@ -49,10 +46,8 @@ public sealed class ImitatedRelease
     /// <summary>An elected leader registers its own address, as Apache's does, and its group has no shared one.</summary>
     public bool LeaderKeepsOwnAddress { get; private init; }
 
-    /// <summary>Null when no release has this <see cref="Name"/>.</summary>
     public static ImitatedRelease? Find(string? name) => All.FirstOrDefault(release => release.Name == name?.Trim());
 
-    /// <summary>Whether Apache's nodes of this release have the setting.</summary>
     public bool Has(BrokerConfKey key) => Release.Reads(key);
 
     /// <summary>Whether an embedded node that behaves like this release ignores the setting, because the release lacks it.</summary>

@@ -1,14 +1,10 @@
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>How a broker tells its metrics.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MetricsExporterType
+internal enum MetricsExporterType
 {
     Disable,
 
-    /// <summary>Sent by OTLP.</summary>
     OtlpGrpc,
 
-    /// <summary>Served for Prometheus to fetch.</summary>
     Prometheus,
 }

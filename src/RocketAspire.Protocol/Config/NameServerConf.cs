@@ -4,8 +4,7 @@ namespace RocketAspire.Protocol.Config;
 /// <remarks>
 /// Source: NamesrvConfig, ControllerConfig and NettyServerConfig of <c>https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3</c>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NameServerConf
+internal static class NameServerConf
 {
     private const string OwnWay = "the embedded node manages this itself";
 

@@ -3,8 +3,7 @@ using System.Globalization;
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>The form of <c>dLegerPeers</c> and <c>controllerDLegerPeers</c>: <c>n0-ip:port;n1-ip:port</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerList
+internal static class PeerList
 {
     /// <summary>The id, address and port of each node; a part that can't be read is left out.</summary>
     public static IEnumerable<(string Id, string Host, int Port)> Read(string text)

@@ -4,14 +4,14 @@ using System.Text;
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>One key with its value and the line (from 1) on which it begins.</summary>
-public readonly record struct PropertyLine(int Line, string Key, string Value);
+internal readonly record struct PropertyLine(int Line, string Key, string Value);
 
 /// <summary>
 /// A Java <c>.properties</c> file: <c>key=value</c>, <c>key:value</c> or <c>key value</c>, comments with <c>#</c> and <c>!</c>,
 /// lines that go on after a backslash, <c>\uXXXX</c>. Blanks after a value belong to it.
 /// </summary>
 /// <remarks>Source: <c>https://docs.oracle.com/javase/8/docs/api/java/util/Properties.html#load-java.io.Reader-</c>.</remarks>
-public sealed class PropertiesFile
+internal sealed class PropertiesFile
 {
     private readonly List<PropertyLine> _lines;
     private readonly Dictionary<string, PropertyLine> _last;
@@ -67,7 +67,6 @@ public sealed class PropertiesFile
         return new PropertiesFile(lines);
     }
 
-    /// <summary>These pairs, in this order.</summary>
     internal static PropertiesFile Of(List<PropertyLine> lines) => new(lines);
 
     /// <summary>The same with one more pair, which stands on no line.</summary>

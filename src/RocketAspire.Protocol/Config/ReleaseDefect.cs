@@ -2,7 +2,6 @@ using System.Globalization;
 
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>One row of <see cref="ReleaseDefects"/>.</summary>
 /// <param name="Releases">As the manual writes them: <c>5.5.0</c>, <c>5.3</c>, <c>5.x</c>, <c>5.3 to 5.5</c> or <c>before 5.3</c>.</param>
 /// <param name="Needs">The defect appears only in a cluster with all of these.</param>
 /// <param name="Symptom">Whole sentences that say what goes wrong.</param>
@@ -44,7 +43,6 @@ internal sealed record ReleaseDefect(string Releases, ClusterTraits Needs, strin
         return release >= Bound(ends[0], 0) && release <= Bound(ends[^1], int.MaxValue);
     }
 
-    /// <summary>One line for a terminal.</summary>
     public string Describe(ApacheRelease release) => $"RocketMQ {release}{Condition}: {Symptom} {WayOut}";
 
     /// <param name="open">The value of each part that the name leaves open.</param>

@@ -339,7 +339,6 @@ internal static class ReleaseDefects
             "Read rocketmq_finish_message_latency (5.2.0 or later) as seconds, and rocketmq_pop_revive_lag as messages."),
     ];
 
-    /// <summary>The defects that the user of such a cluster is warned of.</summary>
     public static IEnumerable<ReleaseDefect> Of(ApacheRelease release, ClusterTraits traits) =>
         AllOf(release, traits).Where(static defect => defect.IsWarned);
 

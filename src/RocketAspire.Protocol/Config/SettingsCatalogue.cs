@@ -1,8 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>The settings that one kind of node reads, and how Apache's node of that kind is called in messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SettingsCatalogue
+internal sealed class SettingsCatalogue
 {
     private readonly Func<string, BrokerConfKey?> _find;
     private readonly Lazy<Dictionary<string, BrokerConfKey?>> _anyCase;
@@ -20,7 +19,6 @@ public sealed class SettingsCatalogue
         });
     }
 
-    /// <summary><c>broker.conf</c>.</summary>
     public static SettingsCatalogue Broker { get; } =
         new("broker", BrokerConf.Find, static () => BrokerConf.Declared.Concat(BrokerConf.Undeclared));
 
@@ -35,7 +33,6 @@ public sealed class SettingsCatalogue
     /// <summary>broker, name server or node.</summary>
     public string Node { get; }
 
-    /// <summary>Looks a key up by its exact name.</summary>
     public BrokerConfKey? Find(string name) => _find(name);
 
     /// <summary>Looks a key up without regard to letter case.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Protocol.Config;
@@ -14,8 +15,7 @@ namespace RocketAspire.Protocol.Config;
 /// </para>
 /// <para>Authors don't see such changes, and the linter and the nodes must give the same answer about them.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SettingsFile
+internal sealed class SettingsFile
 {
     /// <summary>Larger files are refused unread. A settings file has a few kilobytes.</summary>
     public const int MaxBytes = 1024 * 1024;
@@ -63,9 +63,11 @@ public sealed class SettingsFile
         foreach (var line in SettingsLines.Split(written.Text, catalogue))
         {
             if (pairs.Count == MaxSettings) return Fail(line.Number, "size", $"a settings file has at most {MaxSettings} settings");
-            if (!written.IsCertain && line.Text.AsSpan().ContainsAnyExceptInRange('\0', '\x7f'))
-                return Fail(line.Number, EncodingKey, "has characters in an encoding that can't be told; save the file as UTF-8");
-            pairs.Add(SettingsLine.Read(line, catalogue, remarks));
+            var pair = SettingsLine.Read(line, catalogue, remarks);
+            // The line may have a trailing comment, and the pair may come from \u escapes.
+            var isAscii = Ascii.IsValid(line.Text) || Ascii.IsValid(pair.Key + pair.Value);
+            if (written.HasInvalidBytes && !isAscii) return Fail(line.Number, EncodingKey, WrittenText.NotUtf8);
+            pairs.Add(pair);
         }
 
         if (pairs.Count > 0 && EncodingRemark(written, pairs[0], catalogue) is { } remark) remarks.Insert(0, remark);
@@ -94,21 +96,18 @@ public sealed class SettingsFile
 
     private static ConfProblem? EncodingRemark(WrittenText written, PropertyLine first, SettingsCatalogue catalogue)
     {
-        // Apache's nodes lose the file's first line when it begins with a byte order mark.
-        if (written.HasMark && written.EncodingName == "UTF-8")
+        if (written.Encoding is not UTF8Encoding)
         {
-            return first.Line > 1 ? null : new ConfProblem(1, ConfSeverity.Error, EncodingKey,
-                $"the file begins with a byte order mark; Apache's {catalogue.Node} then ignores {first.Key}; save it as UTF-8 "
-                    + "without BOM");
+            var name = written.Encoding is UTF32Encoding ? "UTF-32" : "UTF-16";
+            return Remark($"the file is {name}; Apache's {catalogue.Node} then ignores all of it");
         }
 
-        return written.EncodingName is "UTF-16" or "UTF-32"
-            ? new ConfProblem(
-                1, ConfSeverity.Error, EncodingKey,
-                $"the file is {written.EncodingName}; Apache's {catalogue.Node} then ignores all of it; save it as UTF-8 without BOM")
-            : written.EncodingName == "GBK"
-                ? new ConfProblem(1, ConfSeverity.Warning, EncodingKey, "the file is read as GBK; save it as UTF-8, which is certain")
-                : null;
+        var hasMark = !written.Encoding.Preamble.IsEmpty;
+        return hasMark && first.Line == 1
+            ? Remark($"the file begins with a byte order mark; Apache's {catalogue.Node} then ignores {first.Key}")
+            : null;
+
+        static ConfProblem Remark(string what) => new(1, ConfSeverity.Error, EncodingKey, $"{what}; save it as UTF-8 without BOM");
     }
 
     private static SettingsFile Fail(int line, string key, string message) =>

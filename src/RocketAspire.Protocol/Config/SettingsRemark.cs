@@ -8,9 +8,6 @@ internal static class SettingsRemark
 {
     private const int LongestShown = 80;
 
-    /// <param name="read">What our nodes take.</param>
-    /// <param name="java">What Java's reader takes.</param>
-    /// <param name="catalogue">Whose file it is.</param>
     /// <returns>Null when both read the same and nothing is in doubt.</returns>
     public static ConfProblem? Of(BrokerConfKey key, ReadValue read, PropertyLine java, SettingsText line, SettingsCatalogue catalogue)
     {

@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>A value as it was meant.</summary>
 /// <param name="Value">What the node uses.</param>
 /// <param name="Doubt">What stayed in the value and may not belong to it; null when nothing did.</param>
 internal readonly record struct ReadValue(string Value, string? Doubt = null);
@@ -16,9 +15,7 @@ internal static class SettingsValue
     public static bool MayHoldAnything(BrokerConfKey key) =>
         key.Kind == ConfKind.Text && TextForms.Of(key) is TextForm.Free or TextForm.Secret;
 
-    /// <param name="key">What it belongs to.</param>
     /// <param name="raw">As the file has it, escapes included, without blanks before it.</param>
-    /// <param name="end">What was special about the end of its line.</param>
     public static ReadValue Read(BrokerConfKey key, string raw, LineEnd end)
     {
         raw = TypedCharacters.TrimEnd(raw);

@@ -3,13 +3,11 @@ namespace RocketAspire.Protocol.Config;
 /// <summary>The form of a <see cref="ConfKind.Text"/> setting, which decides the characters that are taken literally.</summary>
 internal enum TextForm
 {
-    /// <summary>Anything.</summary>
     Free,
 
     /// <summary>Anything, and no message shows it.</summary>
     Secret,
 
-    /// <summary>A file or folder.</summary>
     Path,
 
     /// <summary>A name, an address or a word, without blanks.</summary>
@@ -18,7 +16,6 @@ internal enum TextForm
     /// <summary>Several words with signs between.</summary>
     List,
 
-    /// <summary>Several addresses.</summary>
     Addresses,
 }
 

@@ -8,8 +8,7 @@ namespace RocketAspire.Protocol.Config;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/remoting/src/main/java/org/apache/rocketmq/remoting/netty/TlsSystemConfig.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TlsConf
+internal static class TlsConf
 {
     private static readonly ConfKeyTable Table = new();
 

@@ -1,8 +1,6 @@
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>Whether the remoting port speaks TLS.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum TlsMode
+internal enum TlsMode
 {
     /// <summary>A handshake is a broken frame: the connection is closed.</summary>
     Disabled,
@@ -14,9 +12,7 @@ public enum TlsMode
     Enforcing,
 }
 
-/// <summary>Whether clients have to show a certificate.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum TlsClientAuth
+internal enum TlsClientAuth
 {
     None,
     Optional,
@@ -29,16 +25,12 @@ public enum TlsClientAuth
 /// <param name="KeyPassword">Null: the key is not encrypted.</param>
 /// <param name="Authenticate">Whether the other side's certificate is checked.</param>
 /// <param name="TrustCertPath">PEM roots for that; null: the system's.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TlsIdentity(string? CertPath, string? KeyPath, string? KeyPassword, bool Authenticate, string? TrustCertPath);
+internal sealed record TlsIdentity(string? CertPath, string? KeyPath, string? KeyPassword, bool Authenticate, string? TrustCertPath);
 
-/// <summary>A node's TLS settings.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TlsSettings
+internal sealed record TlsSettings
 {
     public TlsMode Mode { get; init; } = TlsMode.Permissive;
 
-    /// <summary>Whether this node speaks TLS to others.</summary>
     public bool UseTls { get; init; }
 
     /// <summary>A certificate of its own making, and belief in every other one: the paths aren't looked at.</summary>

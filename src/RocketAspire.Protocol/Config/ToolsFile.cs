@@ -1,13 +1,11 @@
 using System.Text;
 using RocketAspire.Protocol.Input;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Config;
 
 /// <summary><c>conf/tools.yml</c>: the account that mqadmin, and here a broker towards its master, signs with.</summary>
 /// <remarks>Source: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/distribution/conf/tools.yml</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ToolsFile
+internal static class ToolsFile
 {
     public const string Name = "tools.yml";
 
@@ -19,21 +17,14 @@ public static class ToolsFile
     /// <summary>The account in a file's text; null when it names none, or only half of one.</summary>
     public static AclCredentials? Parse(string text) => Parse(text, out _, out _);
 
-    /// <summary>The account in a file of any encoding; null when the file names none.</summary>
+    /// <summary>The account in a file; null when the file names none.</summary>
     /// <param name="problem">Why a file with half an account, or in another form, can't be used; one line without the secret.</param>
     public static AclCredentials? Read(ReadOnlySpan<byte> content, out string? problem)
     {
         problem = null;
-        if (content.Length > MaxBytes)
-        {
-            problem = $"has {content.Length} bytes, and a file with one account has at most {MaxBytes}";
-            return null;
-        }
-
         var written = WrittenText.Decode(content);
         var account = Parse(written.Text, out var accessKey, out var secretKey);
-        if (account is not null && !written.IsCertain && (accessKey + secretKey).AsSpan().ContainsAnyExceptInRange('\0', '\x7f'))
-            problem = "the account has characters in an encoding that can't be told; save the file as UTF-8";
+        if (written.DoubtfulLine() is { } line) problem = $"line {line}: {WrittenText.NotUtf8}";
         else if (account is null && accessKey is not null) problem = $"secretKey is missing; {Form}";
         else if (account is null && secretKey is not null) problem = $"accessKey is missing; {Form}";
         return problem is null ? account : null;

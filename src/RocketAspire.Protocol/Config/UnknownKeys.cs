@@ -1,8 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>What to say about keys that no broker reads: old spellings, folders that can't be chosen any more, typing mistakes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class UnknownKeys
+internal static class UnknownKeys
 {
     private const string FollowsRoot = "is ignored since 4.7: the place follows from storePathRootDir; leave the line out";
 

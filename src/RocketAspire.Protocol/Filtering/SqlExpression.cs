@@ -3,9 +3,7 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Protocol.Filtering;
 
-/// <summary>A parsed SQL92 filter.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SqlExpression
+internal sealed class SqlExpression
 {
     private readonly SqlNode _root;
 

@@ -3,7 +3,6 @@ using System.Text;
 
 namespace RocketAspire.Protocol.Filtering;
 
-/// <summary>Splits an expression into its tokens.</summary>
 /// <remarks>
 /// <code>
 /// word     [A-Za-z_$][A-Za-z0-9_$]*            string   ' … ' with '' for a quote

@@ -12,7 +12,6 @@ internal abstract class SqlNode
     /// <summary>Gives true, false or null.</summary>
     public virtual bool IsBoolean => true;
 
-    /// <param name="properties">The message's properties as they are stored.</param>
     public abstract SqlValue Evaluate(ReadOnlySpan<byte> properties);
 }
 

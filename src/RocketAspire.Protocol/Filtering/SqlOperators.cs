@@ -1,6 +1,5 @@
 namespace RocketAspire.Protocol.Filtering;
 
-/// <summary>Evaluates the operators that compare by order, and those for text.</summary>
 internal static class SqlOperators
 {
     public static Func<int, bool>? Order(string symbol) => symbol switch

@@ -1,4 +1,3 @@
-
 namespace RocketAspire.Protocol.Filtering;
 
 internal enum SqlTokenKind : byte
@@ -14,8 +13,6 @@ internal enum SqlTokenKind : byte
     Wrong,
 }
 
-/// <summary>One word, value or sign of an expression.</summary>
-/// <param name="Kind">What it is.</param>
 /// <param name="Text">As written; of a string what its quotes hold; of a wrong one the reason.</param>
 /// <param name="Position">Of its first character, from 1.</param>
 internal readonly record struct SqlToken(SqlTokenKind Kind, string Text, int Position)

@@ -1,4 +1,3 @@
-
 namespace RocketAspire.Protocol.Filtering;
 
 internal enum SqlKind : byte

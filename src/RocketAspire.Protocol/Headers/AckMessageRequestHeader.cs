@@ -2,14 +2,12 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of ACK_MESSAGE (200051).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/AckMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record AckMessageRequestHeader
+internal sealed partial record AckMessageRequestHeader
 {
     public required string ConsumerGroup { get; init; }
 
@@ -21,21 +19,18 @@ public sealed partial record AckMessageRequestHeader
     /// <summary>The message's receipt; see <see cref="Messages.PopReceipt"/>.</summary>
     public required string ExtraInfo { get; init; }
 
-    /// <summary>The message's place in its queue.</summary>
     public long Offset { get; init; }
 
     /// <summary>The lite topic in which the message stands; null: none.</summary>
     public string? LiteTopic { get; init; }
 }
 
-/// <summary>Header of CHANGE_MESSAGE_INVISIBLETIME (200053).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/ChangeInvisibleTimeRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ChangeInvisibleTimeRequestHeader
+internal sealed partial record ChangeInvisibleTimeRequestHeader
 {
     public required string ConsumerGroup { get; init; }
 
@@ -61,9 +56,7 @@ public sealed partial record ChangeInvisibleTimeRequestHeader
 
 /// <summary>Header of the answer to CHANGE_MESSAGE_INVISIBLETIME: what the new receipt is made of.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ChangeInvisibleTimeResponseHeader(long PopTime, long InvisibleTime, int ReviveQid)
+internal sealed partial record ChangeInvisibleTimeResponseHeader(long PopTime, long InvisibleTime, int ReviveQid)
 {
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }

@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/CheckTransactionStateRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record CheckTransactionStateRequestHeader
+internal sealed partial record CheckTransactionStateRequestHeader
 {
     /// <summary>The half message's place in its queue, in messages.</summary>
     public long TranStateTableOffset { get; init; }

@@ -5,5 +5,4 @@ namespace RocketAspire.Protocol.Headers;
 /// GET_CONSUMER_CONNECTION_LIST (203).
 /// </summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ConsumerGroupRequestHeader(string ConsumerGroup);
+internal sealed partial record ConsumerGroupRequestHeader(string ConsumerGroup);

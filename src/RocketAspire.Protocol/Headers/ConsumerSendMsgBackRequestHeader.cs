@@ -1,13 +1,11 @@
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of CONSUMER_SEND_MSG_BACK (36).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/ConsumerSendMsgBackRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ConsumerSendMsgBackRequestHeader
+internal sealed partial record ConsumerSendMsgBackRequestHeader
 {
     /// <summary>The message's place in the commit log, in bytes.</summary>
     public long Offset { get; init; }

@@ -6,7 +6,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/CreateAccessConfigRequestHeader.java
 /// </remarks>
 [Header]
-public sealed partial record CreateAccessConfigRequestHeader
+internal sealed partial record CreateAccessConfigRequestHeader
 {
     public required string AccessKey { get; init; }
 
@@ -24,4 +24,20 @@ public sealed partial record CreateAccessConfigRequestHeader
     public string? TopicPerms { get; init; }
 
     public string? GroupPerms { get; init; }
+
+    /// <summary>A request that gives the account exactly these rights.</summary>
+    public static CreateAccessConfigRequestHeader Of(AclAccountInfo account, string? secretKey) => new()
+    {
+        AccessKey = account.AccessKey,
+        SecretKey = secretKey,
+        Admin = account.Admin,
+        WhiteRemoteAddress = account.WhiteRemoteAddress ?? "",
+        DefaultTopicPerm = account.DefaultTopicPerm ?? "DENY",
+        DefaultGroupPerm = account.DefaultGroupPerm ?? "DENY",
+        TopicPerms = ListOf(account.TopicPerms),
+        GroupPerms = ListOf(account.GroupPerms),
+    };
+
+    /// <summary>Writes permissions. Apache's brokers refuse an empty text, and read a comma as no entry.</summary>
+    public static string ListOf(IReadOnlyCollection<string> permissions) => permissions.Count == 0 ? "," : string.Join(',', permissions);
 }

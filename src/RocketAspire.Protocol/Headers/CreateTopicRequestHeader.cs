@@ -2,14 +2,12 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of UPDATE_AND_CREATE_TOPIC (17).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/CreateTopicRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record CreateTopicRequestHeader
+internal sealed partial record CreateTopicRequestHeader
 {
     public required string Topic { get; init; }
 

@@ -2,14 +2,12 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of END_TRANSACTION (37): what became of a half message.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/EndTransactionRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record EndTransactionRequestHeader
+internal sealed partial record EndTransactionRequestHeader
 {
     public required string ProducerGroup { get; init; }
 

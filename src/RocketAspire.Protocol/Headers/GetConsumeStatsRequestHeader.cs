@@ -2,8 +2,7 @@ namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of GET_CONSUME_STATS (208); without a topic, all of the group's.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record GetConsumeStatsRequestHeader(string ConsumerGroup, string? Topic)
+internal sealed partial record GetConsumeStatsRequestHeader(string ConsumerGroup, string? Topic)
 {
     private const char Separator = ';';
 

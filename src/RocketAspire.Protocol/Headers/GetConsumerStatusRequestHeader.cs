@@ -5,5 +5,4 @@ namespace RocketAspire.Protocol.Headers;
 /// </summary>
 /// <param name="ClientAddr">One client's id; null or empty for all.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record GetConsumerStatusRequestHeader(string Topic, string Group, string? ClientAddr);
+internal sealed partial record GetConsumerStatusRequestHeader(string Topic, string Group, string? ClientAddr);

@@ -37,6 +37,5 @@ internal sealed class FieldAttribute(params string[] names) : Attribute
     public int Order { get; init; }
 }
 
-/// <summary>A property that is no field.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class NotOnWireAttribute : Attribute;

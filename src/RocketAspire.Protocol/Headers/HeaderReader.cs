@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Protocol.Headers;
 
 /// <summary>A request's custom header: typed fields over <see cref="ExtFields"/>.</summary>
-public interface IRequestHeader<TSelf>
+internal interface IRequestHeader<TSelf>
     where TSelf : class, IRequestHeader<TSelf>
 {
     /// <summary>Reads every field. Problems are noted in the reader; the result is then not used.</summary>
@@ -15,8 +15,7 @@ public interface IRequestHeader<TSelf>
     ExtFields ToExtFields();
 }
 
-/// <summary>Reads typed headers.</summary>
-public static class RequestHeader
+internal static class RequestHeader
 {
     /// <summary>False with the first problem (a missing or malformed field) in words for the answer's remark.</summary>
     public static bool TryRead<T>(ExtFields fields, [NotNullWhen(true)] out T? header, [NotNullWhen(false)] out string? problem)
@@ -34,11 +33,10 @@ public static class RequestHeader
 /// <summary>
 /// Takes typed values out of header fields and keeps the first problem instead of throwing: wrong headers are a client's everyday mistake.
 /// </summary>
-public ref struct HeaderReader(ExtFields fields)
+internal ref struct HeaderReader(ExtFields fields)
 {
     private readonly ExtFields _fields = fields;
 
-    /// <summary>The first problem, or null.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>A field that must be there; may be empty.</summary>

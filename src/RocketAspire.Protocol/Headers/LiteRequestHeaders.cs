@@ -2,15 +2,13 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of POP_LITE_MESSAGE (200070): messages of the lite topics that a client subscribes to.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/develop/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PopLiteMessageRequestHeader.java
 /// and the others beside it.
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PopLiteMessageRequestHeader
+internal sealed partial record PopLiteMessageRequestHeader
 {
     public required string ClientId { get; init; }
 
@@ -38,8 +36,7 @@ public sealed partial record PopLiteMessageRequestHeader
 
 /// <summary>Header of the answer to POP_LITE_MESSAGE. Each message says itself where it stands in its lite topic.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PopLiteMessageResponseHeader
+internal sealed partial record PopLiteMessageResponseHeader
 {
     public long PopTime { get; init; }
 
@@ -50,38 +47,28 @@ public sealed partial record PopLiteMessageResponseHeader
     /// <summary>How often the messages were handed out before: bare counts and <c>0 qo0%OFFSET COUNT</c>, joined by semicolons.</summary>
     public string? OrderCountInfo { get; init; }
 
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }
 
 /// <summary>Header of NOTIFY_UNSUBSCRIBE_LITE (200073), from a broker to a client: another client took the lite topic over.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record NotifyUnsubscribeLiteRequestHeader(string LiteTopic, string ConsumerGroup, string ClientId);
+internal sealed partial record NotifyUnsubscribeLiteRequestHeader(string LiteTopic, string ConsumerGroup, string ClientId);
 
-/// <summary>Header of GET_LITE_TOPIC_INFO (200076).</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record GetLiteTopicInfoRequestHeader(string ParentTopic, string LiteTopic);
+internal sealed partial record GetLiteTopicInfoRequestHeader(string ParentTopic, string LiteTopic);
 
-/// <summary>Header of GET_LITE_CLIENT_INFO (200077).</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record GetLiteClientInfoRequestHeader(
+internal sealed partial record GetLiteClientInfoRequestHeader(
     string? ParentTopic,
     string? Group,
     string ClientId,
     [Field(Absent = 1000)] int MaxCount);
 
-/// <summary>Header of GET_LITE_GROUP_INFO (200078).</summary>
 /// <param name="LiteTopic">Null or empty: all that the group reads.</param>
 /// <param name="TopK">How many lite topics the answer names.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record GetLiteGroupInfoRequestHeader(string Group, string? LiteTopic, [Field(Absent = 0)] int TopK);
+internal sealed partial record GetLiteGroupInfoRequestHeader(string Group, string? LiteTopic, [Field(Absent = 0)] int TopK);
 
-/// <summary>Header of TRIGGER_LITE_DISPATCH (200079).</summary>
 /// <param name="ClientId">Null or empty: all clients of the group.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record TriggerLiteDispatchRequestHeader(string Group, string? ClientId);
+internal sealed partial record TriggerLiteDispatchRequestHeader(string Group, string? ClientId);

@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PeekMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PeekMessageRequestHeader(
+internal sealed partial record PeekMessageRequestHeader(
     string ConsumerGroup,
     string Topic,
     [Field(AtLeast = -1)] int QueueId,
@@ -19,8 +18,7 @@ public sealed partial record PeekMessageRequestHeader(
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/NotificationRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record NotificationRequestHeader
+internal sealed partial record NotificationRequestHeader
 {
     public required string ConsumerGroup { get; init; }
 
@@ -55,5 +53,4 @@ public sealed partial record NotificationRequestHeader
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PollingInfoRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PollingInfoRequestHeader(string ConsumerGroup, string Topic, [Field(AtLeast = -1)] int QueueId);
+internal sealed partial record PollingInfoRequestHeader(string ConsumerGroup, string Topic, [Field(AtLeast = -1)] int QueueId);

@@ -1,13 +1,11 @@
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of POP_MESSAGE (200050).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PopMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PopMessageRequestHeader
+internal sealed partial record PopMessageRequestHeader
 {
     public required string ConsumerGroup { get; init; }
 

@@ -8,8 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PopMessageResponseHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PopMessageResponseHeader
+internal sealed partial record PopMessageResponseHeader
 {
     /// <summary>Unix milliseconds at the broker: part of each message's receipt.</summary>
     public long PopTime { get; init; }
@@ -30,6 +29,5 @@ public sealed partial record PopMessageResponseHeader
     /// <summary>Of ordered pops only; see <see cref="Messages.PopInfo.AddOrderCount"/>.</summary>
     public string? OrderCountInfo { get; init; }
 
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }

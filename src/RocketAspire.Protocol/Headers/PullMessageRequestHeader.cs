@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/PullMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PullMessageRequestHeader
+internal sealed partial record PullMessageRequestHeader
 {
     public required string ConsumerGroup { get; init; }
 

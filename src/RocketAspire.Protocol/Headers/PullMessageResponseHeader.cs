@@ -4,8 +4,7 @@ namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of a pull's answer. Offsets count messages of the queue.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record PullMessageResponseHeader
+internal sealed partial record PullMessageResponseHeader
 {
     /// <summary>Where to pull next: 0 the master, otherwise a slave's brokerId.</summary>
     public long SuggestWhichBrokerId { get; init; }
@@ -17,6 +16,5 @@ public sealed partial record PullMessageResponseHeader
     /// <summary>One past the last message.</summary>
     public long MaxOffset { get; init; }
 
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }

@@ -2,14 +2,12 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of QUERY_MESSAGE (12).</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/QueryMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record QueryMessageRequestHeader
+internal sealed partial record QueryMessageRequestHeader
 {
     public required string Topic { get; init; }
 
@@ -37,13 +35,10 @@ public sealed partial record QueryMessageRequestHeader
     }
 }
 
-/// <summary>Header of a query's answer.</summary>
 /// <param name="IndexLastUpdateTimestamp">Store time of what was indexed last, Unix milliseconds; 0 when nothing was found.</param>
 /// <param name="IndexLastUpdatePhyoffset">Its place in the log; 0 when nothing was found.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record QueryMessageResponseHeader(long IndexLastUpdateTimestamp, long IndexLastUpdatePhyoffset)
+internal sealed partial record QueryMessageResponseHeader(long IndexLastUpdateTimestamp, long IndexLastUpdatePhyoffset)
 {
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }

@@ -8,8 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/ReplyMessageRequestHeader.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ReplyMessageRequestHeader
+internal sealed partial record ReplyMessageRequestHeader
 {
     public required string ProducerGroup { get; init; }
 

@@ -4,8 +4,7 @@ namespace RocketAspire.Protocol.Headers;
 /// <param name="Timestamp">Store time in Unix milliseconds to go to; -1 the queues' ends.</param>
 /// <param name="IsForce">False: no group is moved forward.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ResetOffsetRequestHeader(string Topic, string Group, long Timestamp, bool IsForce)
+internal sealed partial record ResetOffsetRequestHeader(string Topic, string Group, long Timestamp, bool IsForce)
 {
     /// <summary>The only queue to reset, as 5.x's tools ask for it; null: all of the topic's.</summary>
     public int? QueueId { get; init; }

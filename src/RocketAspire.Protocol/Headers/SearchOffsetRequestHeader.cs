@@ -4,5 +4,4 @@ namespace RocketAspire.Protocol.Headers;
 /// <param name="Timestamp">Store time wanted, Unix milliseconds.</param>
 /// <param name="BoundaryType">5.x only: LOWER (the first at or after the time) or UPPER (the last at or before it).</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record SearchOffsetRequestHeader(string Topic, int QueueId, long Timestamp, string? BoundaryType = null);
+internal sealed partial record SearchOffsetRequestHeader(string Topic, int QueueId, long Timestamp, string? BoundaryType = null);

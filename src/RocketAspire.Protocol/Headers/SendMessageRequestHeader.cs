@@ -11,8 +11,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/SendMessageRequestHeaderV2.java
 /// </remarks>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record SendMessageRequestHeader
+internal sealed partial record SendMessageRequestHeader
 {
     [Field(ShortName = "a", Absent = "")]
     public required string ProducerGroup { get; init; }

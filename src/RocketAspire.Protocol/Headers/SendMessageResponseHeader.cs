@@ -2,10 +2,8 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Headers;
 
-/// <summary>Header of a send's answer.</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record SendMessageResponseHeader
+internal sealed partial record SendMessageResponseHeader
 {
     /// <summary>offsetMsgId; for a batch one for each message, comma-joined.</summary>
     public required string MsgId { get; init; }
@@ -17,9 +15,7 @@ public sealed partial record SendMessageResponseHeader
 
     public string? TransactionId { get; init; }
 
-    /// <summary>The handle with which the producer can recall a timed message.</summary>
     public string? RecallHandle { get; init; }
 
-    /// <summary>Writes into an answer that already exists.</summary>
     public partial void AddTo(ExtFields fields);
 }

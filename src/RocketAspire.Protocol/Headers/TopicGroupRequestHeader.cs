@@ -2,5 +2,4 @@ namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of QUERY_CONSUME_TIME_SPAN (303) and QUERY_SUBSCRIPTION_BY_CONSUMER (345).</summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record TopicGroupRequestHeader(string Topic, string Group);
+internal sealed partial record TopicGroupRequestHeader(string Topic, string Group);

@@ -4,5 +4,4 @@ namespace RocketAspire.Protocol.Headers;
 /// Header of the requests that name only a topic: GET_TOPIC_STATS_INFO (202), DELETE_TOPIC_IN_BROKER (215), GET_TOPIC_CONFIG (351).
 /// </summary>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record TopicRequestHeader(string Topic);
+internal sealed partial record TopicRequestHeader(string Topic);

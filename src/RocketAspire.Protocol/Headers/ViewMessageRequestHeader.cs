@@ -3,5 +3,4 @@ namespace RocketAspire.Protocol.Headers;
 /// <summary>Header of VIEW_MESSAGE_BY_ID (33).</summary>
 /// <param name="Offset">Place in the commit log, in bytes: the second half of an offsetMsgId.</param>
 [Header]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ViewMessageRequestHeader(long Offset);
+internal sealed partial record ViewMessageRequestHeader(long Offset);

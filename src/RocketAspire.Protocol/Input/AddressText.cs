@@ -3,8 +3,7 @@ using System.Text;
 namespace RocketAspire.Protocol.Input;
 
 /// <summary>Addresses as people paste them, from wherever they stood.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AddressText
+internal static class AddressText
 {
     /// <summary>Longer lists are refused. A thousand addresses have some 20 KB.</summary>
     public const int MaxLength = 64 * 1024;

@@ -3,8 +3,7 @@ using System.Text;
 namespace RocketAspire.Protocol.Input;
 
 /// <summary>Characters that input methods, word processors and web pages put in the place of ASCII ones.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TypedCharacters
+internal static class TypedCharacters
 {
     /// <summary>A blank of any kind, a byte order mark among them, and characters that take no room.</summary>
     public static bool IsBlank(char c) => char.IsWhiteSpace(c) || IsInvisible(c);

@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Input;
 /// Makes JSON of a text that a person typed as JSON: other quotes, bare keys, full-width signs, single backslashes in Windows paths.
 /// </summary>
 /// <remarks>Apache's proxy takes bare keys and single quotes too, since fastjson does.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TypedJson
+internal static class TypedJson
 {
     private const string Escapes = "\"\\/bfnrtu";
 

@@ -1,83 +1,67 @@
 using System.Text;
+using System.Text.RegularExpressions;
+using System.Text.Unicode;
 
 namespace RocketAspire.Protocol.Input;
 
-/// <summary>The text of a file that a person wrote: its bytes in the encoding that their editor used.</summary>
+/// <summary>The text of a file that a person wrote: UTF-8, unless a byte order mark names another encoding.</summary>
 /// <remarks>
-/// A byte order mark decides. Without one, UTF-16 shows by its zeros, and what is no UTF-8 may be GBK, the encoding of Chinese Windows.
+/// Invalid bytes do no harm in a comment. But they put each other character outside ASCII in doubt, because some GBK words are valid UTF-8.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WrittenText
+/// <param name="Text">Without the byte order mark.</param>
+/// <param name="Encoding">Has a preamble if the file has a byte order mark.</param>
+internal sealed partial record WrittenText(string Text, Encoding Encoding, bool HasInvalidBytes)
 {
-    private static readonly (byte[] Mark, Encoding Encoding, string Name)[] Marks =
-    [
-        // UTF-32's mark begins with that of UTF-16.
-        ([0xff, 0xfe, 0, 0], new UTF32Encoding(false, true), "UTF-32"),
-        ([0, 0, 0xfe, 0xff], new UTF32Encoding(true, true), "UTF-32"),
-        ([0xef, 0xbb, 0xbf], new UTF8Encoding(true), "UTF-8"),
-        ([0xff, 0xfe], new UnicodeEncoding(false, true), "UTF-16"),
-        ([0xfe, 0xff], new UnicodeEncoding(true, true), "UTF-16"),
-    ];
+    /// <summary>The refusal of a line that is in doubt.</summary>
+    public const string NotUtf8 = "has characters that can't be read in this file's encoding; save the file as UTF-8";
 
-    private WrittenText(string text, Encoding encoding, string encodingName, bool hasMark)
-    {
-        Text = text;
-        Encoding = encoding;
-        EncodingName = encodingName;
-        HasMark = hasMark;
-    }
-
-    /// <summary>Without the byte order mark.</summary>
-    public string Text { get; }
-
-    /// <summary>Writes the text back as the file was.</summary>
-    public Encoding Encoding { get; }
-
-    /// <summary>
-    /// UTF-8, UTF-16, UTF-32 or GBK; empty when the bytes are none of these, and <see cref="Text"/> then has one character a byte.
-    /// </summary>
-    public string EncodingName { get; }
-
-    /// <summary>Whether the file begins with a byte order mark.</summary>
-    public bool HasMark { get; }
-
-    /// <summary>Whether the text is what its author typed; false when only its ASCII characters are certain.</summary>
-    public bool IsCertain => EncodingName.Length > 0;
-
-    /// <summary>Finds the encoding; the cost grows with the length only.</summary>
     public static WrittenText Decode(ReadOnlySpan<byte> content)
     {
-        foreach (var (mark, encoding, name) in Marks)
-        {
-            if (content.StartsWith(mark)) return new WrittenText(encoding.GetString(content[mark.Length..]), encoding, name, hasMark: true);
-        }
-
-        if (content.Contains((byte)0)) return DecodeWithZeros(content);
-        if (System.Text.Unicode.Utf8.IsValid(content))
-            return new WrittenText(Encoding.UTF8.GetString(content), new UTF8Encoding(false), "UTF-8", hasMark: false);
-        return Gbk.TryDecode(content) is { } chinese
-            ? new WrittenText(chinese, Gbk.Encoding, "GBK", hasMark: false)
-            : new WrittenText(Encoding.Latin1.GetString(content), Encoding.Latin1, "", hasMark: false);
+        using var reader = new StreamReader(new MemoryStream(content.ToArray()), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
+        var text = reader.ReadToEnd();
+        return new WrittenText(text, reader.CurrentEncoding, reader.CurrentEncoding is UTF8Encoding && !Utf8.IsValid(content));
     }
 
-    /// <summary>What the text was decoded from, mark included.</summary>
-    public byte[] Encode(string text) => HasMark ? [.. Encoding.GetPreamble(), .. Encoding.GetBytes(text)] : Encoding.GetBytes(text);
-
-    /// <summary>ASCII characters in UTF-16 have each second byte zero, always on the same side.</summary>
-    private static WrittenText DecodeWithZeros(ReadOnlySpan<byte> content)
+    /// <summary>Changes the text of a file. What stays keeps its bytes, also the invalid ones.</summary>
+    /// <param name="change">Adds only ASCII characters.</param>
+    public static byte[] Edit(ReadOnlySpan<byte> content, Func<string, string> change)
     {
-        int even = 0, odd = 0;
-        for (var i = 0; i < content.Length; i++)
-        {
-            if (content[i] != 0) continue;
-            if (i % 2 == 0) even++;
-            else odd++;
-        }
-
-        var (few, many) = (Math.Min(even, odd), Math.Max(even, odd));
-        if (content.Length % 2 != 0 || few > 0 || many < content.Length / 8)
-            return new WrittenText(Encoding.Latin1.GetString(content), Encoding.Latin1, "", hasMark: false);
-        var encoding = new UnicodeEncoding(bigEndian: even > odd, byteOrderMark: false);
-        return new WrittenText(encoding.GetString(content), encoding, "UTF-16", hasMark: false);
+        var written = Decode(content);
+        var mark = written.Encoding.Preamble;
+        // Latin-1 has one character for each byte.
+        var encoding = written.HasInvalidBytes ? Encoding.Latin1 : written.Encoding;
+        var changed = change(encoding.GetString(content[mark.Length..]));
+        return [.. mark, .. encoding.GetBytes(changed)];
     }
+
+    /// <summary>The first line that is in doubt, in a file whose comments begin with #; null when there is none.</summary>
+    public int? DoubtfulLine() => DoubtfulLine(QuotesAndHashComments);
+
+    /// <summary>The first line that is in doubt, in a JSON file; null when there is none.</summary>
+    public int? DoubtfulLineOfJson() => DoubtfulLine(QuotesAndJsonComments);
+
+    private int? DoubtfulLine(Func<Regex> syntax)
+    {
+        if (IndexOfDoubt(Text) < 0) return null;
+        var withoutComments = syntax().Replace(Text, KeepLinesOfComment);
+        var index = IndexOfDoubt(withoutComments);
+        return index < 0 ? null : withoutComments.AsSpan(0, index).Count('\n') + 1;
+
+        static string KeepLinesOfComment(Match part) =>
+            part.Groups["comment"].Success ? new string('\n', part.ValueSpan.Count('\n')) : part.Value;
+    }
+
+    /// <summary>No text has zeros, but UTF-16 without its mark does.</summary>
+    private int IndexOfDoubt(ReadOnlySpan<char> text) =>
+        HasInvalidBytes ? text.IndexOfAnyExceptInRange('\x01', '\x7f') : text.IndexOf('\0');
+
+    [GeneratedRegex("""
+        "[^"\r\n]*"?|'[^'\r\n]*'?|(?<comment>(?<!\S)#[^\r\n]*)
+        """)]
+    private static partial Regex QuotesAndHashComments();
+
+    [GeneratedRegex("""
+        "(\\.|[^"\r\n])*"?|'[^'\r\n]*'?|(?<comment>(//|#)[^\r\n]*|/\*[\s\S]*?(\*/|\z))
+        """)]
+    private static partial Regex QuotesAndJsonComments();
 }

@@ -3,9 +3,7 @@ using System.Text;
 
 namespace RocketAspire.Protocol.Messages;
 
-/// <summary>One message of a batch as the producer wrote it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BatchMessage(int Flag, ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Properties);
+internal readonly record struct BatchMessage(int Flag, ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Properties);
 
 /// <summary>Body of SEND_BATCH_MESSAGE: messages one after the other.</summary>
 /// <remarks>
@@ -15,8 +13,7 @@ public readonly record struct BatchMessage(int Flag, ReadOnlyMemory<byte> Body, 
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/message/MessageDecoder.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BatchMessageCodec
+internal static class BatchMessageCodec
 {
     private const int HeadSize = 20;
 
@@ -25,7 +22,6 @@ public static class BatchMessageCodec
     /// message.
     /// </summary>
     /// <param name="maxMessages">More messages than this answer false.</param>
-    /// <param name="messages">What was read.</param>
     public static bool TryDecode(ReadOnlyMemory<byte> body, int maxMessages, out List<BatchMessage> messages)
     {
         messages = [];
@@ -48,7 +44,6 @@ public static class BatchMessageCodec
         return messages.Count > 0;
     }
 
-    /// <summary>Writes messages as a producer does.</summary>
     /// <exception cref="ArgumentException">Properties over 32,767 bytes.</exception>
     public static byte[] Encode(IReadOnlyList<BatchMessage> messages)
     {
@@ -73,7 +68,6 @@ public static class BatchMessageCodec
         return result;
     }
 
-    /// <summary>The bytes of one message in a batch.</summary>
     /// <exception cref="ArgumentException">Properties over 32,767 bytes.</exception>
     public static int Measure(int bodyLength, List<KeyValuePair<string, string>> properties)
     {
@@ -85,7 +79,6 @@ public static class BatchMessageCodec
         return checked(HeadSize + bodyLength + 2 + (int)bytes);
     }
 
-    /// <summary>Writes one message of a batch.</summary>
     /// <param name="destination">Has room for <see cref="Measure"/> bytes.</param>
     /// <param name="properties">Names and values without separators.</param>
     /// <returns>How many bytes it took.</returns>

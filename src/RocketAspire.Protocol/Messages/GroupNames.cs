@@ -1,8 +1,6 @@
 namespace RocketAspire.Protocol.Messages;
 
-/// <summary>Names of consumer groups.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GroupNames
+internal static class GroupNames
 {
     /// <summary>
     /// The group of tools. Each broker has it from its start on; another one would stay behind, or be refused without auto-creation.

@@ -2,8 +2,7 @@ namespace RocketAspire.Protocol.Messages;
 
 /// <summary>Java's string hash, which the disk format is built on: tag codes and index slots.</summary>
 /// <remarks>Source: https://docs.oracle.com/javase/8/docs/api/java/lang/String.html#hashCode--</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JavaString
+internal static class JavaString
 {
     /// <summary>s[0]*31^(n-1) + … + s[n-1] over UTF-16 units, wrapping at 32 bits.</summary>
     public static int HashCode(ReadOnlySpan<char> s) => Continue(0, s);

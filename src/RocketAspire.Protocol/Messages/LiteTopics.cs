@@ -4,9 +4,8 @@ namespace RocketAspire.Protocol.Messages;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/develop/common/src/main/java/org/apache/rocketmq/common/lite/LiteUtil.java
 /// </remarks>
-public static class LiteTopics
+internal static class LiteTopics
 {
-    /// <summary>Longest name in characters.</summary>
     public const int MaxLength = 64;
 
     private const string Prefix = "%LMQ%$";
@@ -15,7 +14,6 @@ public static class LiteTopics
     /// <summary>By this name consumer groups have progress in the lite topic, and tools and clients know its queue.</summary>
     public static string Queue(string parent, string lite) => $"{Prefix}{parent}{Separator}{lite}";
 
-    /// <summary>Whether it is the queue of a lite topic, of any parent.</summary>
     public static bool IsQueue(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Takes a queue's name apart; false when it is none.</summary>
@@ -29,7 +27,6 @@ public static class LiteTopics
         return true;
     }
 
-    /// <summary>What is wrong with a lite topic's name, or null.</summary>
     public static string? WhyInvalid(string lite) =>
         string.IsNullOrWhiteSpace(lite) ? "the name of a lite topic is missing"
         : lite.Length > MaxLength ? $"the lite topic {lite} has more than {MaxLength} characters"

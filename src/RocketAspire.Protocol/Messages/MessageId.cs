@@ -9,7 +9,7 @@ namespace RocketAspire.Protocol.Messages;
 /// 32 characters on IPv4, 56 on IPv6. Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/message/MessageDecoder.java
 /// </remarks>
-public static class MessageId
+internal static class MessageId
 {
     public static string Create(IPEndPoint host, long physicalOffset)
     {

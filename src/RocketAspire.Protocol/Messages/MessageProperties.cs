@@ -8,7 +8,7 @@ namespace RocketAspire.Protocol.Messages;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/message/MessageDecoder.java
 /// and MessageConst.java beside it. The last separator is left out when written, and may be there when read.
 /// </remarks>
-public static class MessageProperties
+internal static class MessageProperties
 {
     public const string Keys = "KEYS";
     public const string Tags = "TAGS";
@@ -64,12 +64,10 @@ public static class MessageProperties
     /// <summary>Its places in them.</summary>
     public const string InnerMultiQueueOffset = "INNER_MULTI_QUEUE_OFFSET";
 
-    /// <summary>Between several keys in <see cref="Keys"/>.</summary>
     public const char KeySeparator = ' ';
 
     private const byte NameEnd = 1;
 
-    /// <summary>Stands between two properties.</summary>
     public const byte PropertyEnd = 2;
 
     /// <summary>Finds a value without decoding the rest; the last one wins, as in Java's map. Empty: not there.</summary>
@@ -107,7 +105,6 @@ public static class MessageProperties
         return false;
     }
 
-    /// <summary>The value of a property, or null.</summary>
     public static string? Get(ReadOnlySpan<byte> encoded, string name)
     {
         if (encoded.IsEmpty) return null;
@@ -127,7 +124,6 @@ public static class MessageProperties
     /// <summary>Writes the properties in the order given. The caller has made sure that none holds U+0001 or U+0002.</summary>
     public static byte[] Encode(IEnumerable<KeyValuePair<string, string>> properties) => Encoding.UTF8.GetBytes(Join(properties));
 
-    /// <summary>As <see cref="Encode"/>, before it becomes bytes.</summary>
     public static string Join(IEnumerable<KeyValuePair<string, string>> properties)
     {
         var text = new StringBuilder(256);
@@ -148,7 +144,6 @@ public static class MessageProperties
         return Rewrite(encoded, key, pair);
     }
 
-    /// <summary>The same properties without one.</summary>
     public static byte[] Without(ReadOnlySpan<byte> encoded, string name) => Rewrite(encoded, Encoding.UTF8.GetBytes(name), []);
 
     private static byte[] Rewrite(ReadOnlySpan<byte> encoded, ReadOnlySpan<byte> key, ReadOnlySpan<byte> pair)

@@ -1,6 +1,7 @@
 using System.Net;
+using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Protocol.Messages;
+namespace RocketAspire.Client;
 
 /// <summary>One message as it stands in the commit log and in the body of a pull's answer, or is about to.</summary>
 /// <remarks>Byte layout: see MessageRecordCodec.</remarks>

@@ -6,8 +6,7 @@ namespace RocketAspire.Protocol.Messages;
 
 /// <summary>Bytes of a message as the commit log and the bodies of pull answers hold them.</summary>
 /// <remarks>Layout: see <see cref="MessageRecordView"/>. Topics over 127 bytes take V2, all others V1, as at Apache.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MessageRecordCodec
+internal static class MessageRecordCodec
 {
     public const int MagicV1 = -626843481;
     public const int MagicV2 = -626843477;
@@ -68,13 +67,12 @@ public static class MessageRecordCodec
     /// <param name="source">Bytes from a record's boundary on; what follows the record is ignored.</param>
     /// <param name="record">The record; its memory is its own.</param>
     /// <param name="checkCrc">A body that doesn't match its CRC answers false.</param>
-    /// <param name="copyBody">False leaves <see cref="MessageRecord.Body"/> empty, for those who only look at the head.</param>
-    public static bool TryDecode(ReadOnlySpan<byte> source, out MessageRecord? record, bool checkCrc = true, bool copyBody = true)
+    public static bool TryDecode(ReadOnlySpan<byte> source, out MessageRecord? record, bool checkCrc = true)
     {
         record = null;
         if (MessageRecordView.Read(source, int.MaxValue, out _, out var view) != RecordStatus.Ok) return false;
         if (checkCrc && !view.HasGoodCrc) return false;
-        record = ToRecord(view, copyBody);
+        record = ToRecord(view);
         return true;
     }
 

@@ -4,9 +4,7 @@ using System.Net;
 
 namespace RocketAspire.Protocol.Messages;
 
-/// <summary>What the bytes at a place of the commit log are.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RecordStatus
+internal enum RecordStatus
 {
     /// <summary>A whole record whose inner lengths add up.</summary>
     Ok,
@@ -35,8 +33,7 @@ public enum RecordStatus
 /// and, for V2,
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/message/MessageVersion.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly ref struct MessageRecordView
+internal readonly ref struct MessageRecordView
 {
     public const int QueueIdPosition = 12;
     public const int QueueOffsetPosition = 20;
@@ -74,12 +71,9 @@ public readonly ref struct MessageRecordView
         _propertiesAt = propertiesAt;
     }
 
-    /// <summary>All bytes of the record.</summary>
     public ReadOnlySpan<byte> Bytes => _record;
 
     public int TotalSize => _record.Length;
-
-    public int Magic => Int32(4);
 
     public int BodyCrc => Int32(8);
 

@@ -11,8 +11,7 @@ namespace RocketAspire.Protocol.Messages;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/ExtraInfoUtil.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PopInfo
+internal static class PopInfo
 {
     /// <summary>How the texts call a topic: 0 normal, 1 and 2 pop retry topics in their older and newer form.</summary>
     public static int RetryMark(string topic) => PopTopics.IsRetryV2(topic) ? 2 : PopTopics.IsRetry(topic) ? 1 : 0;

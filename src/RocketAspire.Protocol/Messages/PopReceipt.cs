@@ -8,14 +8,12 @@ namespace RocketAspire.Protocol.Messages;
 /// <param name="InvisibleTime">Milliseconds.</param>
 /// <param name="ReviveQid">Queue of the revive log; <see cref="OrderReviveQid"/> for an ordered pop.</param>
 /// <param name="Retry">0 a normal topic, 1 and 2 a pop retry topic in its older and newer form.</param>
-/// <param name="BrokerName">The broker group that delivered the message.</param>
 /// <param name="QueueOffset">Its place; -1 when the receipt is an older one that ends before it.</param>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/ExtraInfoUtil.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PopReceipt(
+internal sealed record PopReceipt(
     long StartOffset,
     long PopTime,
     long InvisibleTime,
@@ -39,7 +37,6 @@ public sealed record PopReceipt(
         return QueueOffset < 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text} {QueueOffset}");
     }
 
-    /// <summary>Null when the text is none.</summary>
     public static PopReceipt? Parse(string? text)
     {
         if (text?.Split(MessageProperties.KeySeparator) is not { Length: >= 7 } parts) return null;

@@ -3,13 +3,11 @@ using System.Text;
 
 namespace RocketAspire.Protocol.Messages;
 
-/// <summary>Names of the topics that popping needs.</summary>
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/KeyBuilder.java and
 /// PopAckConstants.java beside it.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PopTopics
+internal static class PopTopics
 {
     /// <summary>The group whose offsets say from where the revive log is still needed.</summary>
     public const string ReviveGroup = "CID_RMQ_SYS_REVIVE_GROUP";

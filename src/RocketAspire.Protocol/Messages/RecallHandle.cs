@@ -9,14 +9,13 @@ namespace RocketAspire.Protocol.Messages;
 /// The handle that recalls a timed message. The answer to the send carries it, as URL-safe Base64 of "v1 topic broker time id".
 /// </summary>
 /// <param name="Topic">The message's own topic.</param>
-/// <param name="BrokerName">The group of brokers that holds it.</param>
 /// <param name="Timestamp">A Unix millisecond within the second before it comes.</param>
 /// <param name="MessageId">Its UNIQ_KEY.</param>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.2/common/src/main/java/org/apache/rocketmq/common/producer/RecallMessageHandle.java
 /// </remarks>
-public sealed record RecallHandle(string Topic, string BrokerName, long Timestamp, string MessageId)
+internal sealed record RecallHandle(string Topic, string BrokerName, long Timestamp, string MessageId)
 {
     private const string Version = "v1";
 

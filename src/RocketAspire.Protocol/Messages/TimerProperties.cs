@@ -8,8 +8,7 @@ namespace RocketAspire.Protocol.Messages;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/timer/TimerMessageStore.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TimerProperties
+internal static class TimerProperties
 {
     /// <summary>Timed messages are delivered at whole seconds.</summary>
     public const long PrecisionMs = 1000;
@@ -49,7 +48,6 @@ public static class TimerProperties
         Number(properties, "TIMER_OUT_MS"u8) is not ({ } outMs and > 0 and < long.MaxValue / 2) ? 0
         : ((outMs + PrecisionMs) & ~1L) | (MessageProperties.Find(properties, "TIMER_DEL_UNIQKEY"u8).IsEmpty ? 0L : 1L);
 
-    /// <summary>The key that identifies a recalled message.</summary>
     public static string DeleteKey(string topic, string uniqKey) => $"{topic}+{uniqKey}";
 
     private static long? After(long nowMs, long? amount, long unitMs)

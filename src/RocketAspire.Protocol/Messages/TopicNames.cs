@@ -2,13 +2,12 @@ using System.Buffers;
 
 namespace RocketAspire.Protocol.Messages;
 
-/// <summary>System topics, prefixes, and what a topic or group may be called.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/topic/TopicValidator.java and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/client/src/main/java/org/apache/rocketmq/client/Validators.java
 /// </remarks>
-public static class TopicNames
+internal static class TopicNames
 {
     /// <summary>The template from which topics are created on the first send.</summary>
     public const string SystemDefault = "TBW102";

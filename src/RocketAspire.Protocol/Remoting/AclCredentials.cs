@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Protocol.Remoting;
+namespace RocketAspire.Client;
 
 /// <summary>An account of ACL 1.0, as a client has it: what its requests are signed with.</summary>
 /// <remarks>
@@ -13,15 +14,15 @@ namespace RocketAspire.Protocol.Remoting;
 /// <param name="SecurityToken">Sent along when there is one; brokers don't look at it.</param>
 public sealed record AclCredentials(string AccessKey, string SecretKey, string? SecurityToken = null)
 {
-    public const string AccessKeyField = "AccessKey";
-    public const string SignatureField = "Signature";
-    public const string SecurityTokenField = "SecurityToken";
+    internal const string AccessKeyField = "AccessKey";
+    internal const string SignatureField = "Signature";
+    internal const string SecurityTokenField = "SecurityToken";
 
     /// <summary>When temporary credentials end; null: never, or unknown.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Signs the request as it is now: fields and body are final.</summary>
-    public void Sign(RemotingCommand request)
+    internal void Sign(RemotingCommand request)
     {
         request.ExtFields.Add(AccessKeyField, AccessKey);
         request.ExtFields.Add(SecurityTokenField, SecurityToken);
@@ -37,7 +38,7 @@ public sealed record AclCredentials(string AccessKey, string SecretKey, string? 
     /// HMAC-SHA1, in Base64, over the values of all header fields but the signature, in the order of their names, and the body.
     /// </summary>
     /// <param name="without">A field that isn't signed either.</param>
-    public static string Signature(RemotingCommand request, string secretKey, string? without = null)
+    internal static string Signature(RemotingCommand request, string secretKey, string? without = null)
     {
         var fields = request.ExtFields.AsSpan().ToArray();
         Array.Sort(fields, static (a, b) => string.CompareOrdinal(a.Key, b.Key));

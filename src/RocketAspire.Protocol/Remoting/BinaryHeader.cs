@@ -4,7 +4,6 @@ using System.Text;
 
 namespace RocketAspire.Protocol.Remoting;
 
-/// <summary>The ROCKETMQ binary header.</summary>
 /// <remarks>
 /// Layout, big-endian:
 /// <code>

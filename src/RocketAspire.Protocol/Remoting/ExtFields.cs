@@ -7,7 +7,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// <summary>
 /// The few string pairs of a custom header, in the order of arrival. Look-ups are linear: there are seldom more than fifteen.
 /// </summary>
-public sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
+internal sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
 {
     private KeyValuePair<string, string>[] _pairs;
     private int _count;
@@ -48,13 +48,11 @@ public sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
         return value is not null;
     }
 
-    /// <summary>The field as an integer, or <paramref name="fallback"/> when absent or not a number.</summary>
     public int GetInt32(string key, int fallback) =>
         TryGet(key, out var text) && int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
             ? value
             : fallback;
 
-    /// <summary>The field as a long integer, or <paramref name="fallback"/> when absent or not a number.</summary>
     public long GetInt64(string key, long fallback) =>
         TryGet(key, out var text) && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)
             ? value

@@ -4,8 +4,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/help/FAQUrl.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FaqHint
+internal static class FaqHint
 {
     public const string Text = "\nSee http://rocketmq.apache.org/docs/faq/ for further details.";
 }

@@ -54,8 +54,7 @@ internal static class JsonHeader
         json.Property("code", command.Code);
         if (command.ExtFields.Count > 0)
         {
-            json.Key("extFields");
-            json.StartObject();
+            json.StartObject("extFields");
             foreach (var (key, value) in command.ExtFields.AsSpan()) json.Property(key, value);
             json.EndObject();
         }

@@ -1,7 +1,7 @@
 namespace RocketAspire.Protocol.Remoting;
 
 /// <summary>Languages of client implementations; the JSON header carries the upper-case name, the binary header the number.</summary>
-public enum LanguageCode : byte
+internal enum LanguageCode : byte
 {
     Java = 0,
     Cpp = 1,

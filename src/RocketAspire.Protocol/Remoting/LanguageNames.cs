@@ -5,8 +5,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// <summary>
 /// Names of <see cref="LanguageCode"/> on the wire. An unknown name or number counts as <see cref="LanguageCode.Other"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LanguageNames
+internal static class LanguageNames
 {
     private static readonly string[] Names =
         ["JAVA", "CPP", "DOTNET", "PYTHON", "DELPHI", "ERLANG", "RUBY", "OTHER", "HTTP", "GO", "PHP", "OMS", "RUST", "NODE_JS"];

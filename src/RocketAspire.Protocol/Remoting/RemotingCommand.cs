@@ -5,7 +5,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/RemotingCommand.java
 /// </remarks>
-public sealed class RemotingCommand
+internal sealed class RemotingCommand
 {
     private const int ResponseFlag = 0b01;
     private const int OnewayFlag = 0b10;
@@ -16,7 +16,6 @@ public sealed class RemotingCommand
     /// <summary>Request code of a request (see <see cref="RequestCode"/>), response code of a response.</summary>
     public int Code { get; init; }
 
-    /// <summary>The sender's implementation language.</summary>
     public LanguageCode Language
     {
         get => _language;
@@ -36,10 +35,8 @@ public sealed class RemotingCommand
     /// <summary>Bit 0: response, bit 1: one-way.</summary>
     public int Flag { get; set; }
 
-    /// <summary>Text for people, mostly the reason of an error.</summary>
     public string? Remark { get; set; }
 
-    /// <summary>The custom header's fields; never null.</summary>
     public ExtFields ExtFields
     {
         get => field ??= new();
@@ -49,7 +46,6 @@ public sealed class RemotingCommand
     /// <summary>How the header was, or is to be, serialised. A response uses its request's.</summary>
     public SerializeType SerializeType { get; set; }
 
-    /// <summary>The body; empty when there is none.</summary>
     public ReadOnlyMemory<byte> Body { get; set; }
 
     /// <summary>When a measured request came in, as a timestamp of its receiver's stopwatch; 0 when it isn't measured. Not sent.</summary>
@@ -78,7 +74,6 @@ public sealed class RemotingCommand
     /// <summary>The answer to a pop, which may exceed <see cref="RemotingFrame.MaxLength"/>.</summary>
     internal bool MayBeLarge => Body.Length > RemotingFrame.MaxLength / 2 && IsResponse && ExtFields["popTime"] is not null;
 
-    /// <summary>Replaces <see cref="Language"/> and <see cref="Version"/>.</summary>
     public void MarkSender(RemotingSender sender) => (_language, _version) = (sender.Language, sender.Version);
 
     public override string ToString() =>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 
@@ -16,8 +15,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/remoting/src/main/java/org/apache/rocketmq/remoting/netty/NettyDecoder.java
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RemotingFrame
+internal static class RemotingFrame
 {
     /// <summary>Largest frame in bytes, the leading length included or not: the peer's decoder allows this much.</summary>
     public const int MaxLength = 16_777_216;
@@ -71,45 +69,13 @@ public static class RemotingFrame
         }
     }
 
-    /// <summary>As the other, for bytes that lie in several pieces.</summary>
-    /// <exception cref="RemotingFrameException">A length is outside its limits: the connection must be closed.</exception>
-    /// <exception cref="RemotingHeaderException">The header can't be read; the buffer is past the frame already.</exception>
-    public static bool TryRead(ref ReadOnlySequence<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command)
-    {
-        command = null;
-        Span<byte> prefix = stackalloc byte[PrefixLength];
-        var known = (int)Math.Min(buffer.Length, PrefixLength);
-        buffer.Slice(0, known).CopyTo(prefix);
-        if (!TryMeasure(prefix[..known], buffer.Length, MaxLength, out var frameLength, out _)) return false;
-
-        var frame = buffer.Slice(0, frameLength);
-        buffer = buffer.Slice(frameLength);
-        if (frame.IsSingleSegment)
-        {
-            var span = frame.FirstSpan;
-            return TryRead(ref span, out command);
-        }
-
-        var rented = ArrayPool<byte>.Shared.Rent(frameLength);
-        try
-        {
-            frame.CopyTo(rented);
-            ReadOnlySpan<byte> span = rented.AsSpan(0, frameLength);
-            return TryRead(ref span, out command);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(rented);
-        }
-    }
-
     /// <summary>Leaves the body where it is: the last bytes of what was taken.</summary>
     private static bool TryRead(
         ref ReadOnlySpan<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command, out int bodyLength)
     {
         command = null;
         bodyLength = 0;
-        if (!TryMeasure(buffer, buffer.Length, maxLength, out var frameLength, out var headerLength)) return false;
+        if (!TryMeasure(buffer, maxLength, out var frameLength, out var headerLength)) return false;
 
         var frame = buffer[..frameLength];
         buffer = buffer[frameLength..];
@@ -119,21 +85,21 @@ public static class RemotingFrame
     }
 
     /// <summary>Checks the lengths as soon as they are there; true when the whole frame is.</summary>
-    private static bool TryMeasure(ReadOnlySpan<byte> prefix, long available, int maxLength, out int frameLength, out int headerLength)
+    private static bool TryMeasure(ReadOnlySpan<byte> buffer, int maxLength, out int frameLength, out int headerLength)
     {
         frameLength = headerLength = 0;
-        if (prefix.Length < sizeof(int)) return false;
-        var totalLength = BinaryPrimitives.ReadInt32BigEndian(prefix);
+        if (buffer.Length < sizeof(int)) return false;
+        var totalLength = BinaryPrimitives.ReadInt32BigEndian(buffer);
         if (totalLength == Http) throw new RemotingFrameException("HTTP, not RocketMQ's remoting protocol");
         if (totalLength < sizeof(int) || totalLength > maxLength)
             throw new RemotingFrameException($"a frame of {totalLength} bytes is outside 4..{maxLength}");
-        if (prefix.Length < PrefixLength) return false;
+        if (buffer.Length < PrefixLength) return false;
 
-        headerLength = BinaryPrimitives.ReadInt32BigEndian(prefix[sizeof(int)..]) & 0xFFFFFF;
+        headerLength = BinaryPrimitives.ReadInt32BigEndian(buffer[sizeof(int)..]) & 0xFFFFFF;
         if (headerLength > totalLength - sizeof(int))
             throw new RemotingFrameException($"a header of {headerLength} bytes does not fit into a frame of {totalLength}");
         frameLength = sizeof(int) + totalLength;
-        return available >= frameLength;
+        return buffer.Length >= frameLength;
     }
 
     private static RemotingCommand ReadHeader(byte serializeType, ReadOnlySpan<byte> header) => serializeType switch

@@ -1,13 +1,13 @@
 namespace RocketAspire.Protocol.Remoting;
 
 /// <summary>The stream can't be framed any more (a length outside its limits): the connection has to be closed.</summary>
-public sealed class RemotingFrameException(string message) : Exception(message);
+internal sealed class RemotingFrameException(string message) : Exception(message);
 
 /// <summary>
 /// The frame is intact but its header can't be read: the frame has been skipped, the sender is told by
 /// <see cref="ResponseCode.SystemError"/> and the connection goes on.
 /// </summary>
-public sealed class RemotingHeaderException : Exception
+internal sealed class RemotingHeaderException : Exception
 {
     public RemotingHeaderException(string message, int? opaque = null, int flag = 0, SerializeType serializeType = SerializeType.Json)
         : base(message)

@@ -5,8 +5,7 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Protocol.Remoting;
 
 /// <summary>Writes frames; keeps the scratch in which a header is measured. One per connection: not for two threads at once.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemotingFrameWriter
+internal sealed class RemotingFrameWriter
 {
     /// <summary>A scratch that grew beyond this (a huge remark) is given back after use.</summary>
     private const int MaxKeptScratch = 64 * 1024;

@@ -1,5 +1,3 @@
 namespace RocketAspire.Protocol.Remoting;
 
-/// <summary>How a sender describes itself in a header.</summary>
-/// <param name="Version">Its version; see <see cref="RocketMQVersion"/>.</param>
-public sealed record RemotingSender(LanguageCode Language, int Version);
+internal sealed record RemotingSender(LanguageCode Language, int Version);

@@ -1,12 +1,11 @@
 namespace RocketAspire.Protocol.Remoting;
 
-/// <summary>Request codes of the remoting protocol.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/RequestCode.java
 /// (and the same class of 4.9.8)
 /// </remarks>
-public static class RequestCode
+internal static class RequestCode
 {
     public const int SendMessage = 10;
     public const int PullMessage = 11;

@@ -1,4 +1,4 @@
-namespace RocketAspire.Protocol.Remoting;
+namespace RocketAspire.Client;
 
 /// <summary>Response codes of the remoting protocol.</summary>
 /// <remarks>

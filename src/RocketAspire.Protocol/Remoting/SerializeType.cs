@@ -1,4 +1,4 @@
-namespace RocketAspire.Protocol.Remoting;
+namespace RocketAspire.Client;
 
 /// <summary>Serialisation of a remoting header: the top byte of a frame's second integer.</summary>
 public enum SerializeType : byte

@@ -5,7 +5,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Access;
 
-/// <summary>Admits the calls that the rules allow, and all calls when there are no rules.</summary>
 internal sealed class AccessGate(IAccessRules? rules, ILogger logger)
 {
     /// <summary>Answers UNAUTHORIZED both for a wrong account and for a missing permission, as Apache's proxy does.</summary>

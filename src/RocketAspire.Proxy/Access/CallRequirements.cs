@@ -3,7 +3,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Access;
 
-/// <summary>What each call touches.</summary>
 /// <remarks>
 /// Sources:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/auth/src/main/java/org/apache/rocketmq/auth/authorization/builder/DefaultAuthorizationContextBuilder.java

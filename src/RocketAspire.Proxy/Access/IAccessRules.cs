@@ -2,21 +2,19 @@ using System.Net;
 
 namespace RocketAspire.Proxy.Access;
 
-/// <summary>The access rules, which the proxy checks before each call.</summary>
-public interface IAccessRules
+internal interface IAccessRules
 {
     /// <summary>Why the call is refused; null when it isn't.</summary>
     /// <exception cref="Exception">The brokers that keep the accounts can't be asked, and the call is refused.</exception>
     ValueTask<string?> RefuseAsync(AccessRequest request, CancellationToken cancellationToken);
 }
 
-/// <summary>The caller's account and signature, and the resources that the call uses.</summary>
 /// <param name="Remote">The client's address; an IPv4 address is not mapped to IPv6.</param>
 /// <param name="AccessKey">Null when the call has none.</param>
 /// <param name="Signature">HMAC-SHA1, in Base64; null: there is none.</param>
 /// <param name="Signed">What the signature is over.</param>
 /// <param name="Needs">All have to be allowed.</param>
-public sealed record AccessRequest(
+internal sealed record AccessRequest(
     IPAddress Remote,
     string? AccessKey,
     string? Signature,
@@ -25,4 +23,4 @@ public sealed record AccessRequest(
 );
 
 /// <summary>A topic or a group, and the actions on it. Where both actions are named, one must be allowed.</summary>
-public readonly record struct AccessNeed(string Name, bool IsGroup, bool Publish, bool Subscribe);
+internal readonly record struct AccessNeed(string Name, bool IsGroup, bool Publish, bool Subscribe);

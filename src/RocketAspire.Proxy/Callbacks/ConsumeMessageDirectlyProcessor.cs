@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -16,18 +17,12 @@ namespace RocketAspire.Proxy.Callbacks;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/client/ClientActivity.java
 /// </remarks>
 internal sealed class ConsumeMessageDirectlyProcessor(ClientTable clients, ClientQuestions questions, ProxyOptions options)
-    : IRequestProcessor
+    : HeaderProcessor<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly)
 {
-    public int Code => RequestCode.ConsumeMessageDirectly;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, ConsumeMessageDirectlyRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<ConsumeMessageDirectlyRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
         if (header.ClientId is null || clients.Find(header.ClientId) is not { } client)
         {
             return request.CreateResponse(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -16,18 +17,12 @@ namespace RocketAspire.Proxy.Callbacks;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/client/ClientActivity.java
 /// </remarks>
 internal sealed class GetConsumerRunningInfoProcessor(ClientTable clients, ClientQuestions questions, ProxyOptions options)
-    : IRequestProcessor
+    : HeaderProcessor<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo)
 {
-    public int Code => RequestCode.GetConsumerRunningInfo;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, GetConsumerRunningInfoRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<GetConsumerRunningInfoRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
         if (clients.Find(header.ClientId) is not { } client || ConsumerHeartbeats.Describe(client) is not { } consumer)
         {
             return request.CreateResponse(

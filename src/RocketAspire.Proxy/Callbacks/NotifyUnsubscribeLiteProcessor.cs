@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Clients;
@@ -7,18 +8,13 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Proxy.Callbacks;
 
 /// <summary>NOTIFY_UNSUBSCRIBE_LITE (200073), from a broker: tells a client that another one took a lite topic over.</summary>
-internal sealed class NotifyUnsubscribeLiteProcessor(ClientTable clients) : IRequestProcessor
+internal sealed class NotifyUnsubscribeLiteProcessor(ClientTable clients)
+    : HeaderProcessor<NotifyUnsubscribeLiteRequestHeader>(RequestCode.NotifyUnsubscribeLite)
 {
-    public int Code => RequestCode.NotifyUnsubscribeLite;
-
-    public async ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+        RemotingConnection connection, RemotingCommand request, NotifyUnsubscribeLiteRequestHeader header,
+        CancellationToken cancellationToken)
     {
-        if (!RequestHeader.TryRead<NotifyUnsubscribeLiteRequestHeader>(request.ExtFields, out var header, out var problem))
-            return request.CreateResponse(ResponseCode.SystemError, problem);
         if (clients.Find(header.ClientId) is not { } client)
             return request.CreateResponse(ResponseCode.SystemError, $"the client {header.ClientId} isn't connected here");
         await client.Lite.Turn.WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -4,7 +4,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Calls;
 
-/// <summary>ForwardMessageToDeadLetterQueue: a consumer gives a message up.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/producer/ForwardMessageToDLQActivity.java

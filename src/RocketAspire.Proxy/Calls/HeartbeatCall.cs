@@ -3,7 +3,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Calls;
 
-/// <summary>Heartbeat: a client lives.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/client/ClientActivity.java
@@ -23,7 +22,6 @@ internal sealed class HeartbeatCall(ClientTable clients)
 
     public static Status NoSettings => Statuses.Of(Code.UnrecognizedClientType, "cannot find client settings for this client");
 
-    /// <summary>Null for a client of a known type; a consumer has to name its group.</summary>
     public static Status? Refuse(ClientType type, Resource? group) => type switch
     {
         ClientType.Producer => null,

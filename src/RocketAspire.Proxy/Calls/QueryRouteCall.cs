@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Proxy.Cluster;
 using RocketAspire.Proxy.V2;
 
@@ -36,7 +36,6 @@ internal sealed class QueryRouteCall(ClusterKnowledge cluster, ProxyOptions opti
         return response;
     }
 
-    /// <summary>Where this client finds the proxy.</summary>
     public Endpoints EndpointsFor(CallContext call, Endpoints? told)
     {
         if (options.Advertised.Count > 0) return Parse(options.Advertised);

@@ -1,8 +1,8 @@
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Client.Popping;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -41,7 +41,6 @@ internal sealed class ReceiveMessageCall(
     private int _turn = Random.Shared.Next();
     private int _hasExplained;
 
-    /// <summary>What one pop is about.</summary>
     private sealed record Pop(
         string Group,
         string Topic,
@@ -284,7 +283,7 @@ internal sealed class ReceiveMessageCall(
                 .WaitAsync(call.Stopping)
                 .ConfigureAwait(false);
         }
-        catch (RocketAspire.Remoting.RemotingConnectException)
+        catch (RemotingConnectException)
         {
             await cluster.RouteAsync(pop.Topic, call.Ended, isFresh: true).ConfigureAwait(false);
             throw;

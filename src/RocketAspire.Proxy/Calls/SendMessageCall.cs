@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -57,6 +58,8 @@ internal sealed class SendMessageCall(
         else if (CanCombine(messages)) response.Entries.Add(await SendAsync(call, topic.Name, messages).ConfigureAwait(false));
         else foreach (var message in messages) response.Entries.Add(await SendAsync(call, topic.Name, [message]).ConfigureAwait(false));
         response.Status = Statuses.Over(response.Entries.Select(static entry => entry.Status), "send status is empty");
+        // Clients report the overall status, so it needs the broker's reason.
+        if (response.Status.Code == Code.BadRequest) response.Status = response.Entries[0].Status;
         return response;
     }
 
@@ -142,6 +145,8 @@ internal sealed class SendMessageCall(
         ResponseCode.FlushDiskTimeout => Statuses.Of(Code.MasterPersistenceTimeout, "send message failed, sendStatus=FLUSH_DISK_TIMEOUT"),
         ResponseCode.FlushSlaveTimeout => Statuses.Of(Code.SlavePersistenceTimeout, "send message failed, sendStatus=FLUSH_SLAVE_TIMEOUT"),
         ResponseCode.SlaveNotAvailable => Statuses.Of(Code.HaNotAvailable, "send message failed, sendStatus=SLAVE_NOT_AVAILABLE"),
+        // Apache's proxy answers INTERNAL_SERVER_ERROR, although the message is at fault, usually by its size.
+        ResponseCode.MessageIllegal => Statuses.Of(Code.BadRequest, answer.Remark),
         _ => Statuses.Of(answer.Code, answer.Remark),
     };
 

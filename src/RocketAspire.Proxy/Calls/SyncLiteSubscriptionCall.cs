@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Clients;
@@ -12,7 +13,6 @@ namespace RocketAspire.Proxy.Calls;
 /// </summary>
 internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientTable clients, ProxyOptions options)
 {
-    /// <summary>How often subscriptions are repeated.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     public async Task<SyncLiteSubscriptionResponse> AnswerAsync(CallContext call, SyncLiteSubscriptionRequest request)
@@ -41,7 +41,6 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
         }
     }
 
-    /// <summary>Repeats what all clients subscribe to.</summary>
     public async Task RepeatAsync(CancellationToken cancellationToken)
     {
         foreach (var client in clients.All().Where(static client => client.Lite.IsSynced))

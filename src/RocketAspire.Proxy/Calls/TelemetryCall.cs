@@ -1,5 +1,5 @@
 using Grpc.Core;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Clients;

@@ -3,7 +3,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Clients;
 
-/// <summary>A client's session, with the settings that it has sent.</summary>
 internal sealed class ClientSession(string clientId, DateTimeOffset since)
 {
     private readonly ConcurrentDictionary<string, byte> _transactionTopics = new(StringComparer.Ordinal);
@@ -14,7 +13,6 @@ internal sealed class ClientSession(string clientId, DateTimeOffset since)
 
     public string ClientId => clientId;
 
-    /// <summary>When it came.</summary>
     public DateTimeOffset Since => since;
 
     /// <summary><c>ip:port</c> of its telemetry stream.</summary>
@@ -40,7 +38,6 @@ internal sealed class ClientSession(string clientId, DateTimeOffset since)
     /// <summary>Timestamp of the clock at the last sign of life.</summary>
     public long SeenAt => Volatile.Read(ref _seenAt);
 
-    /// <summary>Topics to which it sends transactions.</summary>
     public ICollection<string> TransactionTopics => _transactionTopics.Keys;
 
     public void Seen(long timestamp) => Volatile.Write(ref _seenAt, timestamp);

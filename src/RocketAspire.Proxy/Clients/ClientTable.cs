@@ -9,14 +9,11 @@ internal sealed class ClientTable(ProxyOptions options)
     private long _version;
     private int _turn;
 
-    public int Count => _sessions.Count;
-
     /// <summary>Grows when a client comes, goes or tells new settings.</summary>
     public long Version => Volatile.Read(ref _version);
 
     public IEnumerable<ClientSession> All() => _sessions.Values;
 
-    /// <summary>Notes a change of a client that brokers must learn of.</summary>
     public void Changed() => Interlocked.Increment(ref _version);
 
     public ClientSession? Find(string clientId) => _sessions.GetValueOrDefault(clientId);
@@ -52,7 +49,6 @@ internal sealed class ClientTable(ProxyOptions options)
         }
     }
 
-    /// <summary>All topics to which connected producers send transactions.</summary>
     public IReadOnlyCollection<string> TransactionTopics() =>
         new SortedSet<string>(_sessions.Values.SelectMany(static session => session.TransactionTopics), StringComparer.Ordinal);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;

@@ -2,7 +2,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Clients;
 
-/// <summary>The lite topics to which one client subscribes.</summary>
 internal sealed class LiteSession
 {
     /// <summary>Held while subscriptions are sent to brokers, so that they receive the changes in order.</summary>

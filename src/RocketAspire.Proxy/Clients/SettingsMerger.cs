@@ -1,4 +1,5 @@
 using Google.Protobuf.WellKnownTypes;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Proxy.V2;

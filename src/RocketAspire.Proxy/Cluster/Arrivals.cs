@@ -16,10 +16,8 @@ internal sealed class Arrivals(ClusterKnowledge cluster, ProxyOptions options)
 
     private readonly Dictionary<Key, Line> _lines = [];
 
-    /// <param name="IsOrdered">Whether the group keeps order.</param>
     /// <param name="BrokerName">Set for receivers of a single broker; null for any broker.</param>
     /// <param name="FilterType">TAG or SQL92.</param>
-    /// <param name="Filter">Which messages are wanted.</param>
     internal readonly record struct Key(
         string Group, string Topic, bool IsOrdered, string? BrokerName, string FilterType, string Filter);
 
@@ -28,7 +26,6 @@ internal sealed class Arrivals(ClusterKnowledge cluster, ProxyOptions options)
     {
         public LinkedList<TaskCompletionSource> Waiting { get; } = new();
 
-        /// <summary>Brokers that are being asked.</summary>
         public HashSet<string> Asked { get; } = new(StringComparer.Ordinal);
 
         /// <summary>
@@ -36,14 +33,6 @@ internal sealed class Arrivals(ClusterKnowledge cluster, ProxyOptions options)
         /// it.
         /// </summary>
         public int Barren { get; set; }
-    }
-
-    public int Count
-    {
-        get
-        {
-            lock (_lines) return _lines.Count;
-        }
     }
 
     /// <summary>

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy.Cluster;
 

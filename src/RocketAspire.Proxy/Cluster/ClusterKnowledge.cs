@@ -119,7 +119,6 @@ internal sealed class ClusterKnowledge
         }
     }
 
-    /// <summary>All masters now.</summary>
     public async ValueTask<IReadOnlyList<string>> MastersAsync(CancellationToken cancellationToken)
     {
         var cluster = await _cluster.GetAsync(Everything, cancellationToken).ConfigureAwait(false);
@@ -176,7 +175,6 @@ internal sealed class ClusterKnowledge
         && _options.CreatesTopics
         && await _routes.GetAsync(TopicNames.SystemDefault, cancellationToken).ConfigureAwait(false) is not null;
 
-    /// <summary>Makes a consumer group on each master.</summary>
     /// <exception cref="RocketMQException">Not all of them made it.</exception>
     public async Task CreateAsync(SubscriptionGroupConfig group)
     {

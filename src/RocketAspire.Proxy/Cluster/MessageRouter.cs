@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Messages;
 using RocketAspire.Proxy.V2;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy.Cluster;
 

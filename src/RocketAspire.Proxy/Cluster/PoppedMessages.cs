@@ -1,9 +1,9 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Client.Popping;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.V2;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy.Cluster;
 

@@ -2,7 +2,6 @@ using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Cluster;
 
-/// <summary>The kinds of messages that a topic takes.</summary>
 /// <param name="Name">The attribute <c>message.type</c>.</param>
 /// <param name="Accepted">As routes tell it; one that is not specified takes nothing.</param>
 /// <remarks>
@@ -45,12 +44,10 @@ internal sealed record TopicKinds(string Name, IReadOnlyList<MessageType> Accept
     /// <summary>It takes nothing but ordered messages.</summary>
     public bool IsOrdered => Accepted is [MessageType.Fifo];
 
-    /// <summary>It has lite topics.</summary>
     public bool IsLite => Accepted is [MessageType.Lite];
 
     public bool HasTransactions => this != Open && Accepted.Contains(MessageType.Transaction);
 
-    /// <summary>Null when it takes such a message.</summary>
     public Status? Refuse(MessageType actual) =>
         Accepted.Contains(actual)
             ? null

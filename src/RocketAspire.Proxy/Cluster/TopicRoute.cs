@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Proxy.Cluster;
 
@@ -37,7 +37,6 @@ internal sealed class TopicRoute
     /// <summary>Some queue may be written, also when no master is there to do it: a group may be choosing one.</summary>
     public bool MayBeWritten => Data.QueueDatas.Any(static queue => (queue.Perm & PermName.Write) != 0 && queue.WriteQueueNums > 0);
 
-    /// <summary>As <see cref="MayBeWritten"/>, for reading.</summary>
     public bool MayBeRead => Data.QueueDatas.Any(static queue => (queue.Perm & PermName.Read) != 0 && queue.ReadQueueNums > 0);
 
     /// <summary>Living masters that can be read.</summary>

@@ -5,7 +5,6 @@ using Encoding = System.Text.Encoding;
 
 namespace RocketAspire.Proxy.Messages;
 
-/// <summary>A client's message as a broker gets it.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/producer/SendMessageActivity.java
@@ -36,12 +35,10 @@ internal sealed class MessageFromClient
 
     public byte[] EncodeProperties() => MessageProperties.Encode(_properties);
 
-    /// <summary>As a send's header has them.</summary>
     public string JoinProperties() => MessageProperties.Join(_properties);
 
     /// <summary>What is wrong with the message, or null.</summary>
     /// <param name="message">The message, whose topic is validated already.</param>
-    /// <param name="outgoing">The message when nothing is wrong.</param>
     public static Status? TryCreate(CallContext call, Message message, ProxyOptions options, out MessageFromClient outgoing)
     {
         outgoing = new MessageFromClient(message);
@@ -51,7 +48,17 @@ internal sealed class MessageFromClient
         var system = message.SystemProperties ?? new SystemProperties();
         return outgoing.AddUserProperties(message, system, options.Limits)
             ?? outgoing.AddKind(system, options)
-            ?? outgoing.AddOrigin(call, message, system, options.Time);
+            ?? outgoing.AddOrigin(call, message, system, options.Time)
+            ?? outgoing.CheckPropertyBytes();
+    }
+
+    /// <summary>The id, the trace context and the host have no limits of their own.</summary>
+    private Status? CheckPropertyBytes()
+    {
+        const int Most = MessageRecordCodec.MaxPropertiesBytes;
+        var bytes = 0;
+        foreach (var (name, value) in _properties) bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value) + 2;
+        return bytes > Most ? Statuses.Of(Code.MessagePropertiesTooLarge, $"all properties together are too large, max is {Most}") : null;
     }
 
     private Status? AddUserProperties(Message message, SystemProperties system, ProxyLimits limits)

@@ -3,12 +3,12 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Messages;
 
-/// <summary>A broker's message as a client gets it.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/common/GrpcConverter.java

@@ -16,7 +16,6 @@ internal sealed record TransactionHandle(string BrokerName, long QueueOffset, lo
 {
     private const string Version = "t1";
 
-    /// <summary>Null when the text is none.</summary>
     public static TransactionHandle? Parse(string text)
     {
         if (!Base64Url.IsValid(text)) return null;

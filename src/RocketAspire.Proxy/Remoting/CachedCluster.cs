@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Cluster;
@@ -27,7 +28,6 @@ internal sealed class CachedCluster
         _types = new(options.MetadataMaxAge, options.Time, LoadTypeAsync);
     }
 
-    /// <summary>Null when the topic doesn't exist.</summary>
     public ValueTask<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken) =>
         _routes.GetAsync(topic, cancellationToken);
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace RocketAspire.Proxy.Remoting;
 
-/// <summary>Where the half message of a transaction is stored.</summary>
 internal sealed record HalfMessagePlace(string BrokerName, long QueueOffset, long CommitLogOffset);
 
 /// <summary>The transactions that were just checked, or just sent by gRPC. Behind Apache's proxy a producer can end only these.</summary>

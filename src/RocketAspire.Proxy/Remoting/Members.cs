@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 
@@ -44,7 +45,6 @@ internal sealed class Members(ProxyOptions options)
         }
     }
 
-    /// <summary>Removes a closed connection from all groups.</summary>
     public void Remove(RemotingConnection connection)
     {
         lock (_gate)
@@ -71,7 +71,6 @@ internal sealed class Members(ProxyOptions options)
         foreach (var connection in expired) connection.Close();
     }
 
-    /// <summary>The members and subscriptions of a consumer group; null when it has no member.</summary>
     public ConsumerConnections? FindConsumers(string name)
     {
         lock (_gate)
@@ -89,7 +88,6 @@ internal sealed class Members(ProxyOptions options)
         }
     }
 
-    /// <summary>Null when the consumer group has no member.</summary>
     public IReadOnlyList<SubscriptionData>? FindSubscriptions(string name)
     {
         lock (_gate) return _consumers.GetValueOrDefault(name)?.Consumer.Subscriptions;

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Cluster;
@@ -121,7 +122,6 @@ internal sealed class RemotingListener : IAsyncDisposable
         );
     }
 
-    /// <summary>All requests that the port serves.</summary>
     private IRequestProcessor[] Table(CachedCluster cluster)
     {
         var forwarder = new Forwarder(_requests, cluster, _logger);

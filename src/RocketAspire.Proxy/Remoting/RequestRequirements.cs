@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -7,7 +8,6 @@ using RocketAspire.Proxy.Access;
 
 namespace RocketAspire.Proxy.Remoting;
 
-/// <summary>The account of a remoting request, its signature, and the topics and groups that it uses.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/auth/src/main/java/org/apache/rocketmq/auth/authorization/builder/DefaultAuthorizationContextBuilder.java

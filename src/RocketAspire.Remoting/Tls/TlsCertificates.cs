@@ -41,7 +41,6 @@ internal static class TlsCertificates
         }
     }
 
-    /// <summary>The roots in a file; null when none is named.</summary>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
     public static X509Certificate2Collection? LoadRoots(string? path)
     {

@@ -1,10 +1,10 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Remoting.Tls;
 
-namespace RocketAspire.Remoting.Tls;
+namespace RocketAspire.Client;
 
 /// <summary>TLS of a node, or a client, towards others.</summary>
 public sealed class TlsClient
@@ -39,8 +39,7 @@ public sealed class TlsClient
     /// <summary>Accepts only a server with exactly this certificate. Its names and its issuer are not checked.</summary>
     /// <param name="certPath">A PEM file whose first certificate is the server's.</param>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static TlsClient CheckingExactly(string certPath)
+    internal static TlsClient CheckingExactly(string certPath)
     {
         ArgumentException.ThrowIfNullOrEmpty(certPath);
         return new(new(null, null, null, Authenticate: true, certPath), isExact: true);
@@ -48,7 +47,7 @@ public sealed class TlsClient
 
     /// <summary>Null when the settings say plain.</summary>
     /// <exception cref="InvalidDataException">A certificate can't be used; one line that names the file.</exception>
-    public static TlsClient? Create(TlsSettings settings) =>
+    internal static TlsClient? Create(TlsSettings settings) =>
         !settings.UseTls ? null
         : settings.TestMode ? TrustingAll
         : new TlsClient(settings.Client);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -8,8 +7,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Remoting.Tls;
 
 /// <summary>TLS of a listening node: looks at a connection's first byte, and at its own certificate's files for changes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TlsServer : IAsyncDisposable
+internal sealed class TlsServer : IAsyncDisposable
 {
     /// <summary>The first byte of a TLS handshake. As the first byte of a frame's length it would be one of 369 MB.</summary>
     private const byte Handshake = 0x16;
@@ -46,7 +44,6 @@ public sealed class TlsServer : IAsyncDisposable
     }
 
     /// <summary>Null when the settings say that there is no TLS.</summary>
-    /// <param name="settings">Mode and certificates.</param>
     /// <param name="watchInterval">How often the certificate's files are looked at; null: each second.</param>
     /// <param name="protocol">What is agreed on by ALPN; null: nothing, as remoting does.</param>
     /// <exception cref="InvalidDataException">A certificate can't be used; one line that names the file.</exception>
@@ -148,12 +145,12 @@ public sealed class TlsServer : IAsyncDisposable
         try
         {
             Volatile.Write(ref _options, Load());
-            Log.CertificateLoaded(_logger, _settings.Server.CertPath!);
+            RemotingLog.CertificateLoaded(_logger, _settings.Server.CertPath!);
         }
         catch (InvalidDataException e)
         {
             _isUnread = e.InnerException is IOException or UnauthorizedAccessException;
-            if (isNews || !_isUnread) Log.CertificateBroken(_logger, e.Message);
+            if (isNews || !_isUnread) RemotingLog.CertificateBroken(_logger, e.Message);
         }
     }
 

@@ -3,7 +3,6 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Store.Devices;
 
-/// <summary>An open file of the machine's own file system.</summary>
 /// <remarks>
 /// A store's files get their full length at once, 1 GiB for the log. Without sparse files that would use as much disk. There the file
 /// grows only with what is written, and this class supplies the zeros behind it until the file is closed.

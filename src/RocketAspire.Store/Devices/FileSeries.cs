@@ -111,7 +111,6 @@ internal sealed class FileSeries(IStorageDevice device, string directory, long f
         }
     }
 
-    /// <summary>Reads all or answers false.</summary>
     public bool ReadExactly(long offset, Span<byte> buffer)
     {
         while (!buffer.IsEmpty)
@@ -213,7 +212,6 @@ internal sealed class FileSeries(IStorageDevice device, string directory, long f
         return dirty;
     }
 
-    /// <summary>Whether a <see cref="Flush"/> has something to do.</summary>
     public bool IsDirty => _namesDirty || Array.Exists(_segments, static segment => segment.Dirty);
 
     /// <summary>

@@ -3,13 +3,12 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Store.Devices;
 
-/// <summary>The machine's own file system.</summary>
 /// <remarks>
 /// Positioned writes (pwrite), not memory maps: a full disk is then an error of the call instead of a SIGBUS, one append is
 /// one system call of about 2 µs into the page cache (so a killed process loses nothing), and the same calls fit the test
 /// device. Reads are preads from the page cache.
 /// </remarks>
-public sealed class FileSystemDevice : IStorageDevice
+internal sealed class FileSystemDevice : IStorageDevice
 {
     private static SystemFiles Files => SystemFiles.Current;
 

@@ -12,7 +12,7 @@ namespace RocketAspire.Store.Devices;
 /// that were not flushed.
 /// </para>
 /// </remarks>
-public interface IStorageDevice
+internal interface IStorageDevice
 {
     bool FileExists(string path);
 
@@ -53,14 +53,14 @@ public interface IStorageDevice
 }
 
 /// <summary>A whole disk.</summary>
-public interface IStorageVolume : IDisposable
+internal interface IStorageVolume : IDisposable
 {
     /// <summary>Returns when everything that was written to it before, contents and names, is on the device.</summary>
     void Flush();
 }
 
 /// <summary>A file open for positioned reads and writes, by several threads at once.</summary>
-public interface IStorageFile : IDisposable
+internal interface IStorageFile : IDisposable
 {
     long Length { get; }
 
@@ -81,8 +81,7 @@ public interface IStorageFile : IDisposable
     void Flush();
 }
 
-/// <summary>A name in a folder.</summary>
 /// <remarks>
 /// A class, as are other small types here: collections of structs of ours can't be compiled ahead, and cost a starting node milliseconds.
 /// </remarks>
-public sealed record StorageEntry(string Name, bool IsDirectory, long Length);
+internal sealed record StorageEntry(string Name, bool IsDirectory, long Length);

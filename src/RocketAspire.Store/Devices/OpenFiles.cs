@@ -6,7 +6,6 @@ namespace RocketAspire.Store.Devices;
 /// Limits the number of open files: it closes the least recently used ones, which reopen on demand. A broker has at least one file for each
 /// queue, and a large cluster has more queues than a process may open files.
 /// </summary>
-/// <param name="limit">Files at most.</param>
 internal sealed class OpenFiles(int limit)
 {
     private const int Least = 64;

@@ -2,7 +2,7 @@ namespace RocketAspire.Store.Devices;
 
 /// <summary>Wakes one thread; signals given while it is awake are kept as one.</summary>
 /// <remarks>Signalling a thread that is already signalled costs one volatile read. Under load, that is the usual case.</remarks>
-public sealed class Signal
+internal sealed class Signal
 {
     private readonly object _gate = new();
     private volatile bool _set;

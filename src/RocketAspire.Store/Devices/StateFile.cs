@@ -1,22 +1,19 @@
 namespace RocketAspire.Store.Devices;
 
-/// <summary>The result of reading a state file.</summary>
 /// <param name="Value">Of the newest intact copy; null when there is none.</param>
 /// <param name="Source">The copy's path; null when there is none.</param>
 /// <param name="Damaged">The copies that are there and can't be read, the newest first.</param>
-public sealed record StateRead<T>(T? Value, string? Source, IReadOnlyList<DamagedCopy> Damaged)
+internal sealed record StateRead<T>(T? Value, string? Source, IReadOnlyList<DamagedCopy> Damaged)
     where T : class
 {
     /// <summary>The file existed, and no copy of it can be read.</summary>
     public bool IsLost => Value is null && Damaged.Count > 0;
 
-    /// <summary>The damaged copies with the reasons, for a message.</summary>
     public string Damage => string.Join("; ", Damaged.Select(static copy => $"{copy.Path}: {copy.Reason}"));
 }
 
-/// <summary>A copy that can't be read.</summary>
 /// <param name="Reason">One clause.</param>
-public sealed record DamagedCopy(string Path, byte[] Content, string Reason);
+internal sealed record DamagedCopy(string Path, byte[] Content, string Reason);
 
 /// <summary>A small file that is replaced whole, and the copy beside it: <c>config/*.json</c> and others.</summary>
 /// <remarks>
@@ -25,7 +22,7 @@ public sealed record DamagedCopy(string Path, byte[] Content, string Reason);
 /// (https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/ConfigManager.java),
 /// which reads the .bak when the file is missing or empty.
 /// </remarks>
-public sealed class StateFile(string path, IStorageDevice device)
+internal sealed class StateFile(string path, IStorageDevice device)
 {
     // A table of offsets of a very large broker has some 100 MB.
     private const int MaxBytes = 1 << 30;
@@ -80,7 +77,6 @@ public sealed class StateFile(string path, IStorageDevice device)
 
     internal byte[]? ReadBackup() => ReadWhole(Backup);
 
-    /// <summary>As <see cref="ReadAsync{T}"/>.</summary>
     /// <param name="decode">Throws <see cref="FormatException"/> for what it can't read.</param>
     /// <param name="restore">
     /// Whether a good copy replaces the damaged file. False where only the file itself is known to be complete.

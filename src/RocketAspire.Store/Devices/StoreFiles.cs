@@ -48,11 +48,9 @@ internal sealed class CheckpointFile(IStorageDevice device, string path)
 /// <param name="BootId">The machine's boot id when the mark was written.</param>
 /// <param name="Safe">Restart point: a record's boundary; log, queues and index before it are durable.</param>
 /// <param name="LastRecord">Where the record before it begins; -1 when not known or none.</param>
-/// <param name="QueueCount">Queues at that point.</param>
 /// <param name="QueueEnds">Sum of their ends; -1 when not known.</param>
 /// <param name="QueueBegins">Sum of their first readable entries.</param>
 /// <param name="IndexFrom">The index holds all records before this one; equals Safe unless it failed.</param>
-/// <param name="IndexTotal">Entries in the index.</param>
 /// <param name="IndexLastBegin">First record of its newest file; -1 without one.</param>
 /// <param name="Times">What the checkpoint file says once this mark is complete.</param>
 /// <param name="TimesBefore">What it said before: the mark is written first.</param>

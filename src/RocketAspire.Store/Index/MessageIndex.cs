@@ -20,7 +20,6 @@ internal sealed class MessageIndex(IStorageDevice device, string directory, Stor
     /// <summary>Store time up to which whole files are indexed: what Apache's checkpoint keeps.</summary>
     public long FullTimestamp { get; private set; }
 
-    /// <summary>Entries in all files.</summary>
     public long EntryTotal
     {
         get

@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Store.Log;
 
-/// <summary>Validates messages before an append, and computes the size of their records.</summary>
 internal sealed class AppendRules(long fileSize)
 {
     /// <summary>The batch, if it may be appended side by side.</summary>
@@ -21,7 +20,6 @@ internal sealed class AppendRules(long fileSize)
     }
 
     /// <param name="messages">To be appended together.</param>
-    /// <param name="maxBodyBytes">The limit for each body.</param>
     /// <param name="total">Bytes of their records; 0 when they are refused.</param>
     public AppendStatus Check(ReadOnlySpan<MessageRecord> messages, int maxBodyBytes, out int total)
     {

@@ -50,7 +50,6 @@ internal sealed class AppendRun(QueueOffsets next)
         _appends.Add((append, new AppendResult(AppendStatus.Ok, physicalOffset, start + at, queueOffset, now)));
     }
 
-    /// <summary>Completes the appends after the run was written.</summary>
     public void Complete(TermTable terms)
     {
         foreach (var (append, place) in _appends)

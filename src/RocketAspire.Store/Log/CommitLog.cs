@@ -62,7 +62,6 @@ internal sealed class CommitLog(
     /// <summary>The last write came from a master, not from a producer.</summary>
     public bool IsCopying { get; private set; }
 
-    /// <summary>Largest record that is read from this log.</summary>
     public int MaxRecordSize { get; } = MaxRecordSizeOf(options);
 
     /// <summary>Whether this process has given the record its queue offset.</summary>
@@ -161,7 +160,6 @@ internal sealed class CommitLog(
         Publish();
     }
 
-    /// <summary>No more appends from now on, for this reason.</summary>
     public void Refuse(AppendStatus why)
     {
         lock (Gate)

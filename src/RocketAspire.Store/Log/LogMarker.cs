@@ -38,7 +38,6 @@ internal sealed record LogMarker(int? Term, string? DeletedTopic, long PhysicalO
         Body = Encoding.UTF8.GetBytes(topic),
     };
 
-    /// <summary>Whether the topic's records are markers.</summary>
     public static bool IsTopic(string topic) => topic is TopicNames.TermMarker or TopicNames.Deletion;
 
     /// <summary>Null when the record is an ordinary message.</summary>

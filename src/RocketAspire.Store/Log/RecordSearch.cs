@@ -19,8 +19,6 @@ internal static class RecordSearch
 
     /// <summary>The first whole record from the offset on; null when there is none.</summary>
     /// <param name="maxRecordSize">A larger size marks a false match.</param>
-    /// <param name="offset">Where the search begins.</param>
-    /// <param name="until">Where the search ends.</param>
     /// <param name="end">The record ends there at the latest.</param>
     public static FoundRecord? Find(FileSeries files, int maxRecordSize, long offset, long until, long end)
     {

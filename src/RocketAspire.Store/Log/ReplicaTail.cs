@@ -30,7 +30,6 @@ internal sealed class ReplicaTail(int maxRecordSize)
     }
 
     /// <param name="end">Where the last whole record ends.</param>
-    /// <param name="fileSize">Of the log's files.</param>
     /// <param name="bytes">Follow the bytes accepted before.</param>
     /// <exception cref="ReplicaStreamException">They are no continuation of the log.</exception>
     public Plan Accept(long end, long fileSize, ReadOnlySpan<byte> bytes)
@@ -169,7 +168,6 @@ internal sealed class ReplicaTail(int maxRecordSize)
         /// <summary>Where in the bytes the unfinished record begins; -1 when it began before them.</summary>
         public int KeepFrom { get; private set; }
 
-        /// <summary>Bytes to keep of it.</summary>
         public int KeepCount { get; private set; }
 
         /// <summary>Bytes of it that were received in all; 0 when the bytes end with a record.</summary>

@@ -2,17 +2,16 @@ namespace RocketAspire.Store.Log;
 
 /// <param name="Term">Raft term or master epoch, rising.</param>
 /// <param name="StartOffset">Physical offset of the marker record that opens it.</param>
-public readonly record struct TermEntry(int Term, long StartOffset);
+internal readonly record struct TermEntry(int Term, long StartOffset);
 
 /// <summary>Where in the log each term began, rebuilt from its marker records.</summary>
-public sealed class TermTable
+internal sealed class TermTable
 {
     // Replaced whole, so that readers need no lock. Ascending in both fields.
     private volatile TermEntry[] _entries = [];
 
     public IReadOnlyList<TermEntry> Entries => _entries;
 
-    /// <summary>The newest term, 0 when there is none.</summary>
     public int Last => _entries is [.., var last] ? last.Term : 0;
 
     /// <summary>The term that the byte at <paramref name="physicalOffset"/> belongs to; 0 before the first marker.</summary>

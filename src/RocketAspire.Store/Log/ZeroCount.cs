@@ -10,9 +10,9 @@ namespace RocketAspire.Store.Log;
 /// </summary>
 /// <remarks>
 /// Recovery takes any other zero in the properties for such a sector. After an unclean stop, a record with U+0000 past the restart point
-/// therefore counts as damaged if Apache's broker wrote it, or if version 0.4.0 reads it.
+/// therefore counts as damaged if Apache's broker wrote it.
 /// </remarks>
-public static class ZeroCount
+internal static class ZeroCount
 {
     public static bool Matches(ReadOnlySpan<byte> properties) => !properties.Contains((byte)0) || properties.EndsWith(EntryOf(properties));
 

@@ -214,7 +214,6 @@ internal sealed class ConsumeQueue : IDisposable
         Volatile.Write(ref _min, Files.MinOffset / QueueEntry.Bytes);
     }
 
-    /// <summary>Whether a message of this queue was seen to have this tags code.</summary>
     public bool KnowsTag(long tagsCode) => _knownTags.Contains(tagsCode);
 
     /// <summary>Any thread may call it. A code that gets lost in a race is only checked again.</summary>
@@ -233,7 +232,6 @@ internal sealed class ConsumeQueue : IDisposable
     /// <summary>Whether a record of the log is this queue's at that offset.</summary>
     public bool Owns(long offset, MessageRecordView record) => record.QueueOffset == offset && Owns(record);
 
-    /// <summary>Whether a record of the log is one of this queue's.</summary>
     public bool Owns(MessageRecordView record) =>
         record.QueueId == QueueId && QueueOffsets.IsQueued(record.SysFlag) && record.Topic.SequenceEqual(_topic);
 

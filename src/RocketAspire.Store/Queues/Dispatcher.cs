@@ -182,7 +182,6 @@ internal sealed class Dispatcher : IDisposable
         }
     }
 
-    /// <summary>What a queue holds of the record.</summary>
     public QueueEntry EntryOf(string topic, MessageRecordView record) =>
         new(record.PhysicalOffset, record.TotalSize, TagsCodes.Of(topic, record, _options));
 

@@ -38,6 +38,7 @@ internal sealed class PlaceCheck(CommitLog log)
     {
         var (offset, next) = (record.QueueOffset, queue.Next);
         if (offset is < 0 or > LargestOffset) return Placing.Damaged;
+        if (next == 0 && offset > LargestGap) return JudgeFarStart(queue, record);
         // After old files are deleted, a queue may begin at any offset. A wrong start shows with the second record.
         if (next == 0 && log.Min > 0) return Placing.Right;
         var following = FollowingOffset(queue, record);
@@ -52,6 +53,19 @@ internal sealed class PlaceCheck(CommitLog log)
         // Offset 0: an Apache master has deleted the topic, which its log doesn't say.
         if (offset == 0) return following >= Math.Max(next, 2) ? Placing.Damaged : Placing.BeginsAnew;
         return next - queue.Min == 1 && following == offset + 1 && following < next ? Placing.BeginsAnew : Placing.Damaged;
+    }
+
+    /// <summary>For the first record of an empty queue, when the blanks before it would fill the memory.</summary>
+    private Placing JudgeFarStart(ConsumeQueue queue, MessageRecordView record)
+    {
+        var (offset, following) = (record.QueueOffset, FollowingOffset(queue, record));
+        var shouldBeginAtZero = log.Min == 0 || !queue.Files.IsEmpty;
+        // One flipped bit turns offset 0 into a power of two.
+        var isFlipped = shouldBeginAtZero && long.IsPow2(offset) && following != offset + 1;
+        var isContradicted = log.Min == 0 && following >= 0 && following <= offset;
+        if (isFlipped || isContradicted) return Placing.Damaged;
+        // Only a queue without files can begin in the middle.
+        return queue.Files.IsEmpty ? Placing.Right : Placing.BeginsAnew;
     }
 
     /// <summary>The queue offset of the queue's next record; -1 when none follows soon.</summary>

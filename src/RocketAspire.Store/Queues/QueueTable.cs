@@ -58,7 +58,6 @@ internal sealed class QueueTable(IStorageDevice device, string root, int fileSiz
         return (count, ends, begins);
     }
 
-    /// <summary>Whether the topic's name is valid as a folder's name.</summary>
     public static bool CanName(string topic) =>
         topic.Length > 0 && !topic.AsSpan().ContainsAny('/', '\\', '\0') && topic is not ("." or "..");
 
@@ -168,7 +167,6 @@ internal sealed class QueueTable(IStorageDevice device, string root, int fileSiz
         }
     }
 
-    /// <summary>Deletes every queue.</summary>
     public void Clear()
     {
         Dispose();

@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using RocketAspire.Store.Log;
 using RocketAspire.Store.Queues;
 
@@ -11,13 +10,10 @@ internal sealed class LogBoundaries(CommitLog log, QueueTable queues)
 {
     private const long FirstStep = 256 * 1024;
 
-    // Master and slave both compare at most this many records.
-    private const int MaxRecords = 1 << 16;
-
     /// <summary>Where the last record before the offset begins, and its store time; -1 when there is none.</summary>
     public (long Offset, long StoreTimestamp) LastBefore(long offset)
     {
-        if (Back(offset, 1) is not [var last]) return (-1, 0);
+        if (Back(offset) is not { } last) return (-1, 0);
         var scanner = new LogScanner(log.Files, log.MaxRecordSize);
         scanner.Seek(last);
         return scanner.Next(offset, checkCrc: false, out var record) == ScanResult.Record ? (last, record.StoreTimestamp) : (-1, 0);
@@ -32,39 +28,18 @@ internal sealed class LogBoundaries(CommitLog log, QueueTable queues)
         return boundary;
     }
 
-    /// <summary>See <see cref="MessageStore.ChecksumBefore"/>.</summary>
-    public uint Checksum(long endOffset, int records)
-    {
-        records = Math.Min(records, MaxRecords);
-        if (records <= 0 || endOffset > log.Max || Back(endOffset, records) is not { } found) return 0;
-        var crc = new Crc32();
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        if (found.Length > 0) scanner.Seek(found[0]);
-        for (var i = 0; i < found.Length; i++)
-        {
-            if (scanner.Next(endOffset, checkCrc: false, out var record) != ScanResult.Record) return 0;
-            crc.Append(record.Bytes);
-        }
-
-        return crc.GetCurrentHashAsUInt32();
-    }
-
-    /// <summary>Where the last records before the offset begin, oldest first. Null: the offset is no record's boundary.</summary>
-    private long[]? Back(long end, int records)
+    /// <summary>Where the last record before the offset begins. Null: there is none, or the offset is no record's boundary.</summary>
+    private long? Back(long end)
     {
         var scanner = new LogScanner(log.Files, log.MaxRecordSize);
         for (var step = FirstStep; ; step *= 8)
         {
             var start = BoundaryBefore(end - step);
             scanner.Seek(start);
-            var ring = new long[records];
-            long count = 0;
-            while (scanner.NextBehindDamage(end, out var record)) ring[count++ % records] = record.PhysicalOffset;
+            long? last = null;
+            while (scanner.NextBehindDamage(end, out var record)) last = record.PhysicalOffset;
             if (scanner.Position != end) return null;
-            if (count < records && start > log.Min) continue;
-            var found = new long[Math.Min(count, records)];
-            for (var i = 0; i < found.Length; i++) found[i] = ring[(count - found.Length + i) % records];
-            return found;
+            if (last is not null || start <= log.Min) return last;
         }
     }
 

@@ -17,7 +17,6 @@ internal sealed class LogCutter(
     // The restart point at which a file behind it was deleted although the queues were not written; -1 for none.
     private long _madeRoomAt = -1;
 
-    /// <summary>See <see cref="MessageStore.TruncateAsync"/>.</summary>
     public void Truncate(long offset, Action<long> confirmAtMost) =>
         Change(() =>
         {
@@ -45,7 +44,6 @@ internal sealed class LogCutter(
             StoreLog.Truncated(logger, max, offset);
         });
 
-    /// <summary>See <see cref="MessageStore.ResetToAsync"/>.</summary>
     public void Reset(long offset, IReadOnlyList<TermEntry> older, Action<long> confirmAt)
     {
         if (offset < 0 || offset % log.Files.FileSize != 0)
@@ -80,7 +78,6 @@ internal sealed class LogCutter(
         });
     }
 
-    /// <summary>See <see cref="MessageStore.DeleteBeforeAsync"/>.</summary>
     public long DeleteBefore(long offset)
     {
         lock (checkpointer.Gate)
@@ -103,7 +100,6 @@ internal sealed class LogCutter(
         }
     }
 
-    /// <summary>See <see cref="StoreRetention.DeleteExpiredQueuesAsync"/>.</summary>
     public int DeleteExpiredQueues(Func<string, bool> isForgotten)
     {
         var deleted = 0;

@@ -4,7 +4,7 @@ using RocketAspire.Store.Queues;
 namespace RocketAspire.Store.Recovery;
 
 /// <summary>Repairs damaged bytes of a log of which other nodes hold copies.</summary>
-public sealed class LogRepair
+internal sealed class LogRepair
 {
     private readonly CommitLog _log;
     private readonly GroupCommit _commit;

@@ -6,8 +6,6 @@ namespace RocketAspire.Store.Recovery;
 
 /// <param name="Unclean">There was an abort file.</param>
 /// <param name="MachineStop">The machine has also rebooted since, or may have.</param>
-/// <param name="WasEmpty">There was no log.</param>
-/// <param name="LostBytes">See <see cref="MessageStore.LostBytes"/>.</param>
 /// <param name="Lost">Places that were given out and whose records are gone.</param>
 internal sealed record FoundStore(bool Unclean, bool MachineStop, bool WasEmpty, long LostBytes, LostPlaces Lost);
 

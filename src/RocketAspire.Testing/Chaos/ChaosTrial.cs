@@ -4,13 +4,10 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>How one run ended.</summary>
 /// <param name="Fired">The faults that found their message. One that is cut short can disturb a run too.</param>
 /// <param name="Failure">Null when the test passed.</param>
-/// <param name="FailingCall">See <see cref="Repetition.FailingCall"/>.</param>
 internal sealed record RunOutcome(List<(PlannedFault Planned, MessageFault Armed)> Fired, Exception? Failure, string? FailingCall);
 
-/// <summary>What one run is to do.</summary>
 /// <param name="Seed">Null for the first run, whose failure is thrown.</param>
 /// <param name="Suspect">The <see cref="RunOutcome.FailingCall"/> of the run that this one checks.</param>
 internal sealed record RunPlan(int? Seed, List<PlannedFault> Faults, string? Suspect = null);
@@ -36,36 +33,26 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
     {
         CommitWatch.Start();
         await RunAsync(new(null, []), "without faults").ConfigureAwait(false);
-        var selection = IsReplay ? FaultSelection.Everything : FaultSelection.Of(options.Faults);
-        var plans = new SeedPlans(_reference, selection, IsReplay);
-        var coverage = new FaultCoverage(_reference, plans, selection);
-        var seeds = IsReplay ? 1 : plans.IsEmpty ? 0 : options.Seeds;
+        var allowed = IsReplay ? RocketMQFaults.All : options.Faults;
+        var possible = new SeededFaults(_reference, allowed);
+        var coverage = new FaultCoverage(_reference, possible, allowed);
+        var seeds = IsReplay ? 1 : possible.IsEmpty ? 0 : options.Seeds;
         foreach (var seed in Enumerable.Range(options.FirstSeed, seeds).TakeWhile(_ => !IsOutOfTime))
         {
-            foreach (var (index, faults) in (IsReplay ? [Find(plans)] : plans.Of(seed)).Index())
-            {
-                var label = IsReplay ? "replay" : index == 0 ? $"seed {seed}" : $"seed {seed}, {(index == 1 ? "second" : "third")} run";
-                coverage.AddRun(faults.Count, await TryAsync(seed, faults, label).ConfigureAwait(false));
-            }
-
-            coverage.AddSeed();
+            var faults = IsReplay ? [.. options.Replay.Distinct().Select(possible.Named)] : possible.Of(seed);
+            var outcome = await TryAsync(seed, faults).ConfigureAwait(false);
+            coverage.AddSeed(faults.Count, outcome);
         }
 
-        return _unreliable is not null ? throw _unreliable
-            : coverage.IsEmpty ? throw Verdict.NoFault(selection.Allowed, _reference)
-            : coverage.ToReport();
+        if (_unreliable is not null) throw _unreliable;
+        if (coverage.IsEmpty) throw Verdict.NoFault(allowed, _reference);
+        return coverage.ToReport();
     }
 
-    private List<PlannedFault> Find(SeedPlans plans) =>
-    [
-        .. options.Replay.Distinct().Select(text => plans.All.FirstOrDefault(fault => fault.ToString() == text)
-            ?? throw Verdict.UnknownFault(text, plans.All)),
-    ];
-
     /// <exception cref="RocketMQChaosException">The run has failed, and no other seed can give a better verdict.</exception>
-    private async Task<RunOutcome> TryAsync(int seed, List<PlannedFault> faults, string label)
+    private async Task<RunOutcome> TryAsync(int seed, List<PlannedFault> faults)
     {
-        var outcome = await RunAsync(new(seed, faults), label).ConfigureAwait(false);
+        var outcome = await RunAsync(new(seed, faults), IsReplay ? "replay" : $"seed {seed}").ConfigureAwait(false);
         if (outcome.Failure is not null)
         {
             // A failure that needs a race makes a poor regression test, and a later seed may show the bug each time.

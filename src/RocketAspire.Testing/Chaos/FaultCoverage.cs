@@ -2,8 +2,7 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>Adds up the faults of the seeds that passed, and compares them with all that was possible.</summary>
-internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, FaultSelection selection)
+internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possible, RocketMQFaults allowed)
 {
     private readonly List<PlannedFault> _fired = [];
     private int _seeds;
@@ -11,10 +10,9 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, 
 
     public bool IsEmpty => _fired.Count == 0;
 
-    public void AddSeed() => _seeds++;
-
-    public void AddRun(int planned, RunOutcome outcome)
+    public void AddSeed(int planned, RunOutcome outcome)
     {
+        _seeds++;
         _planned += planned;
         _fired.AddRange(outcome.Fired.Where(static one => one.Armed.Effect is not null).Select(static one => one.Planned));
     }
@@ -25,7 +23,7 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, 
         return new(_seeds, new SortedDictionary<RocketMQFaults, int>(byFamily))
         {
             Planned = _planned,
-            LeftOut = selection.LeftOut,
+            LeftOut = RocketMQFaults.All & ~allowed,
             Reached = [.. Count(_fired)],
             NeverTried = [.. Missed(), .. Spared(), .. Unused(), .. Impossible()],
         };
@@ -49,7 +47,7 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, 
         .Select(static flow => $"{flow.Key}: no seed hit it with {string.Join(", ", flow.Select(static one => one.Fault))}.");
 
     private IEnumerable<string> Spared() => Count(possible.Spared).Select(static one =>
-        $"{one.Service}, {one.MessageType}: an ordered group receives it, so {one.Fault} hits it only when Faults names that fault.");
+        $"{one.Service}, {one.MessageType}: an ordered group receives it, so {one.Fault} hits it only when Faults is that fault alone.");
 
     private IEnumerable<string> Unused() =>
         from wanted in reference.Subscriptions
@@ -61,6 +59,6 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, 
     private IEnumerable<string> Impossible()
     {
         var places = possible.All.Concat(possible.Spared).SelectMany(ServicesOf, static (fault, service) => (service, fault));
-        return new CoverageGaps(reference, selection.Allowed, [.. places]).Describe();
+        return new CoverageGaps(reference, allowed, [.. places]).Describe();
     }
 }

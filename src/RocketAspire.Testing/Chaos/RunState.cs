@@ -8,7 +8,6 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>The server and the services of one run.</summary>
 internal sealed class RunState : IAsyncDisposable
 {
     // A consumer that the first run had at its end may start only on demand.
@@ -145,7 +144,6 @@ internal sealed class RunState : IAsyncDisposable
         else if (!Options.AllowDeadLetters) DeadLetterCheck.ThrowIfNew(Server, Reference, faults);
     }
 
-    /// <exception cref="AggregateException">A cleanup of the test has failed.</exception>
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_services.Select(static service => service.StopAsync())).ConfigureAwait(false);

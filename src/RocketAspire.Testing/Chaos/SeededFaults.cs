@@ -29,11 +29,12 @@ internal sealed class SeededFaults
     // For each kind that can fire, the flows that can meet it: the messages of one type, for one group and at one crash point.
     private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds = [];
 
-    /// <param name="sparesOrder">
-    /// Ordered groups get no late duplicate, which only an inbox or a version can tell from a new message.
-    /// </param>
-    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed, bool sparesOrder)
+    /// <remarks>
+    /// Only an inbox or a version can tell a late duplicate from a new message. So ordered groups get one only if the test asks for it.
+    /// </remarks>
+    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed)
     {
+        var sparesOrder = allowed != RocketMQFaults.LateDuplicate;
         foreach (var kind in Enum.GetValues<FaultKind>().Where(kind => allowed.HasFlag(kind.Family())))
         {
             var flows = Flows(reference, kind).ToLookup(flow => sparesOrder && kind == FaultKind.LateDuplicate
@@ -48,11 +49,14 @@ internal sealed class SeededFaults
 
     public bool IsEmpty => _kinds.Count == 0;
 
-    /// <summary>How many variants can fire.</summary>
-    public int Variants => _kinds.Count;
-
-    /// <summary>All faults that a seed could draw.</summary>
     public IEnumerable<PlannedFault> All => _kinds.SelectMany(static kind => kind.Flows).SelectMany(static flow => flow);
+
+    /// <summary>Finds the fault with this text of Replay.</summary>
+    public PlannedFault Named(string text)
+    {
+        var possible = All.Concat(Spared);
+        return possible.FirstOrDefault(fault => fault.ToString() == text) ?? throw Verdict.UnknownFault(text, possible);
+    }
 
     /// <summary>Consecutive seeds take each kind in turn as their main one, and add up to two faults of any kind.</summary>
     public List<PlannedFault> Of(int seed)
@@ -60,18 +64,17 @@ internal sealed class SeededFaults
         var state = (ulong)seed;
         var (kind, flows) = _kinds[(int)((seed + _kinds.Count - 1L) % _kinds.Count)];
         if (kind == FaultKind.FailedCommit) return OneOfEachFlow(Some([.. flows.SelectMany(static flow => flow)], int.MaxValue));
-        // Clients pause after a crash or a refusal, and one such fault shows as much as three.
-        var each = kind is FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend or FaultKind.UnacknowledgedSend ? 1
-            : kind.IsCrashPoint() ? (flows.Count == 1 ? 2 : 1)
-            : kind.Family().HasFlag(RocketMQFaults.InstanceStop) ? 2
-            : 3;
-        var most = kind == FaultKind.Failover ? 1 : kind is FaultKind.RefusedSend or FaultKind.UnacknowledgedSend ? 4 * MaxFlows
-            : kind.IsCrashPoint() ? 2 * MaxFlows : MaxFlows;
-        var faults = Some(flows, most).SelectMany(flow => Some(flow, each)).ToList();
+        var faults = Some(flows, MostFlows(kind)).SelectMany(flow => Some(flow, FaultsPerFlow(kind, flows.Count))).ToList();
         var others = _kinds.FindAll(static other => other.Kind != FaultKind.Failover);
         for (var left = others.Count == 0 ? 0 : Next(MaxOthers + 1); left > 0; left--)
-            faults.Add(Some(Some(Some(others, 1)[0].Flows, 1)[0], 1)[0]);
+        {
+            var flow = One(One(others).Flows);
+            faults.Add(One(flow));
+        }
+
         return [.. faults.Distinct()];
+
+        T One<T>(IReadOnlyList<T> items) => items[Next(items.Count)];
 
         List<T> Some<T>(IReadOnlyList<T> items, int count) => [.. items.OrderBy(_ => Next(int.MaxValue)).Take(count)];
 
@@ -84,6 +87,23 @@ internal sealed class SeededFaults
             return (int)((mixed ^ (mixed >> 31)) % (ulong)below);
         }
     }
+
+    private static int MostFlows(FaultKind kind) => kind switch
+    {
+        FaultKind.Failover => 1,
+        FaultKind.RefusedSend or FaultKind.UnacknowledgedSend => 4 * MaxFlows,
+        _ when kind.IsCrashPoint() => 2 * MaxFlows,
+        _ => MaxFlows,
+    };
+
+    /// <summary>Clients pause after a crash or a refusal, and one such fault shows as much as three.</summary>
+    private static int FaultsPerFlow(FaultKind kind, int flows) => kind switch
+    {
+        FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend or FaultKind.UnacknowledgedSend => 1,
+        _ when kind.IsCrashPoint() && flows > 1 => 1,
+        _ when kind.CrashesInstance() => 2,
+        _ => 3,
+    };
 
     /// <summary>Few runs fail commits, so each of them reaches all commits, with different messages where it can.</summary>
     private static List<PlannedFault> OneOfEachFlow(List<PlannedFault> shuffled)
@@ -100,11 +120,8 @@ internal sealed class SeededFaults
         int Earlier(PlannedFault fault) => chosen.Count(other => (other.Known, other.Group) == (fault.Known, fault.Group));
     }
 
-    private static string FlowOf(PlannedFault fault)
-    {
-        var type = fault.Kind == FaultKind.FailedCommit ? fault.Known.ReportedType : fault.Known.Type;
-        return $"{type} {fault.Group} {fault.Point} {(fault.Known.IsCall ? fault.Service : "")}";
-    }
+    private static string FlowOf(PlannedFault fault) =>
+        $"{fault.Known.ReportedType} {fault.Group} {fault.Point} {(fault.Known.IsCall ? fault.Service : "")}";
 
     private static List<PlannedFault[]> Flows(ReferenceRun reference, FaultKind kind) =>
     [

@@ -7,7 +7,6 @@ internal sealed class ServiceAddresses(IReadOnlyCollection<ServiceInstances> ser
     private readonly Dictionary<string, ServiceAddress> _byName = new(StringComparer.Ordinal);
     private bool _hasEnded;
 
-    /// <exception cref="ObjectDisposedException">The run has ended.</exception>
     public Uri Of(string name)
     {
         lock (_gate)
@@ -18,7 +17,6 @@ internal sealed class ServiceAddresses(IReadOnlyCollection<ServiceInstances> ser
         }
     }
 
-    /// <exception cref="InvalidOperationException">The test has asked for the address of a service that it never started.</exception>
     public void ThrowIfUnserved()
     {
         string? unserved;

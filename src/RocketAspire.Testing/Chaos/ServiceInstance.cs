@@ -5,7 +5,6 @@ using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Popping;
 using RocketAspire.Clusters.Waits;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Testing.Hosts;
 using RocketAspire.Testing.Injection;
@@ -205,7 +204,6 @@ internal sealed class ServiceInstance : ClientScope
         return true;
     }
 
-    /// <summary>Stops it gracefully, at the end of a run.</summary>
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;

@@ -72,7 +72,6 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyCollection<Se
         .. _view.Topics.Names().SelectMany(_view.Diagnosis.OfTopic),
     ];
 
-    /// <exception cref="InvalidOperationException">An instance has ended by itself, or can't be replaced.</exception>
     public async Task ThrowIfBrokenAsync()
     {
         foreach (var work in services.Select(static service => service.Replacements).Append(_faults.Failovers))

@@ -5,7 +5,6 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>The test's calls of one service.</summary>
 internal sealed partial class TestCalls(RunState run, ServiceInstances service)
 {
     // Without faults, a 5xx is the service's answer to this request.

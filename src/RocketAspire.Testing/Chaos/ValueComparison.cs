@@ -7,7 +7,6 @@ using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>Takes a snapshot of a test's value, and describes how two snapshots differ.</summary>
 internal static class ValueComparison
 {
     private const int MaxLength = 300;
@@ -22,7 +21,6 @@ internal static class ValueComparison
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RefuseHidden } },
     };
 
-    /// <exception cref="ArgumentException">JSON would not show the value's content.</exception>
     public static JsonNode? ToJson<T>(T value, string name)
     {
         if (value is Task or ValueTask) throw new ArgumentException($"{name} is a task. Await it, and compare its result.", nameof(value));

@@ -2,7 +2,6 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>Writes the failures of a chaos test.</summary>
 internal static class Verdict
 {
     private const int MaxHistory = 40;
@@ -71,7 +70,7 @@ internal static class Verdict
             .Select(static kind => $"{Environment.NewLine}  {kind.MainFamily()} needs {kind.Needs()}.");
         var count = reference.Messages.Count(static message => message.IsSent);
         return new($"No fault fired, so the test proves nothing. The run without faults had {count} messages, "
-            + $"and the options allow these faults: {string.Join(", ", FaultSelection.Split(allowed))}.{string.Concat(needs)}");
+            + $"and the options allow these faults: {allowed.Names()}.{string.Concat(needs)}");
     }
 
     private static string Describe((PlannedFault Planned, MessageFault Armed) fault) => fault.Armed.Message!.Describe(fault.Planned.Number);

@@ -18,7 +18,6 @@ internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo
         return new(create, null, null) { OutboxSettings = outboxSettings };
     }
 
-    /// <exception cref="ArgumentException">The type's assembly is no program, or is the running test.</exception>
     public static ServiceDefinition Of(Type type, RocketMQChaosServiceOptions options) =>
         type.Assembly.EntryPoint is { } entryPoint && type.Assembly != Assembly.GetEntryAssembly()
             ? new(null, entryPoint, options)
@@ -26,7 +25,6 @@ internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo
                 $"{type.Name} is in {type.Assembly.GetName().Name}, which isn't the program of a service. Name a type of the service's own "
                 + "project, such as one of its handlers.");
 
-    /// <summary>Runs the program until it ends.</summary>
     public void RunProgram(Action<string> warn)
     {
         var name = EntryPoint!.Module.Assembly.GetName().Name!;

@@ -6,11 +6,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace RocketAspire.Testing.Hosts;
 
-/// <summary>Starts and ends the host of one instance.</summary>
-/// <param name="beginRequest">See <see cref="WebServer.OnRequest"/>.</param>
 internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServer server, Action<string?> beginRequest)
 {
-    // Released tests have chosen their timeout without counting a factory's work, such as a migration.
+    // A factory may do slow work of its own, such as a migration.
     private const int TimeoutsForFactory = 3;
 
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(2);

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Primitives;
 
 namespace RocketAspire.Testing.Hosts;
 
-/// <summary>Finds the web server of a host, if it has one.</summary>
 internal static class WebServer
 {
     /// <summary>Tells the instance which call of the test a request is.</summary>

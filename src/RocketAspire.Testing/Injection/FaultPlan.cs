@@ -1,9 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Faults.Deliveries;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Injection;
 
-/// <summary>The faults that wait for their messages in one test server.</summary>
 internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
 {
     private readonly Lock _gate = new();

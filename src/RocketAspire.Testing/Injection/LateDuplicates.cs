@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

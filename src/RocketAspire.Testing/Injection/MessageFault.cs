@@ -1,8 +1,8 @@
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 
 namespace RocketAspire.Testing.Injection;
 
-/// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order, so it must not change.</summary>
+/// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order.</summary>
 internal enum FaultKind
 {
     Redelivery,
@@ -62,6 +62,10 @@ internal static class FaultKinds
     public static RocketMQFaults MainFamily(this FaultKind kind) =>
         kind == FaultKind.LostEndAndRestart ? RocketMQFaults.LostTransactionEnd : kind.Family();
 
+    /// <summary>Lists single faults, because the text of an enum would use the names All and Default.</summary>
+    public static string Names(this RocketMQFaults faults) =>
+        string.Join(", ", Enum.GetValues<RocketMQFaults>().Where(one => int.IsPow2((int)one) && faults.HasFlag(one)));
+
     public static bool IsCrashPoint(this FaultKind kind) => kind.Family() is RocketMQFaults.CrashAtSend or RocketMQFaults.CrashAtCommit;
 
     public static bool CrashesInstance(this FaultKind kind) => kind.IsCrashPoint() || kind.Family().HasFlag(RocketMQFaults.InstanceStop);
@@ -113,7 +117,6 @@ internal sealed class MessageFault(
         set => _effect = value;
     }
 
-    /// <summary>What the test's predicate threw.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>True at most once. The caller holds the plan's lock.</summary>

@@ -20,7 +20,7 @@ internal sealed class TrackedMessage(string name, string topic, string type, str
 
     public string Type => type;
 
-    /// <summary>Also has the type that a property names. Seeds of 0.2.0 and the texts of Replay use <see cref="Type"/>.</summary>
+    /// <summary>Also has the type that a property names. The texts of Replay use <see cref="Type"/>.</summary>
     public string ReportedType
     {
         get => field ?? type;
@@ -38,7 +38,6 @@ internal sealed class TrackedMessage(string name, string topic, string type, str
     /// <summary>Whether the test server's own producer has sent it.</summary>
     public bool IsFromTest { get; set; }
 
-    /// <summary>Whether a broker has seen it.</summary>
     public bool IsSent { get; set; }
 
     public bool IsInTransaction { get; set; }

@@ -1,8 +1,8 @@
 using RocketAspire.Broker;
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Client;
 using RocketAspire.Faults.Deliveries;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Views;

@@ -44,7 +44,6 @@ internal sealed class ServerView : IMessageSource
         Waiter.UntilAsync("the brokers to deliver what is due", Clock.CatchUpAsync, static () => [], null, cancellationToken);
 
     /// <summary>Null unless a fault has killed a broker that doesn't run again yet.</summary>
-    /// <exception cref="RocketMQTestServerException">That broker can't start.</exception>
     public async Task<string?> WhyDownAsync()
     {
         var failovers = _faults.Failovers;
@@ -74,7 +73,6 @@ internal sealed class ServerView : IMessageSource
 
     public Exception Failure(string message) => new RocketMQTestServerException(message);
 
-    /// <exception cref="RocketMQTestServerException">A message is there, or the topic can't be read.</exception>
     public async Task ExpectNoneAsync(
         string topic, TimeSpan during, Func<RocketMQReceivedMessage, bool> matches, CancellationToken cancellationToken)
     {

@@ -7,7 +7,6 @@ using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>adopt</c>: writes the record of a cluster that was set up by hand.</summary>
 internal static class AdoptCommand
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Tool.Local;

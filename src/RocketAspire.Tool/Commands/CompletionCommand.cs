@@ -2,7 +2,6 @@ using System.CommandLine;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq completion</c>: a script that the user's shell reads at its start.</summary>
 internal static class CompletionCommand
 {
     // Each script asks the command itself ([suggest:position]), so that it also completes topics, groups, brokers and contexts.

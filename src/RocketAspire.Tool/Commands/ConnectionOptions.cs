@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.Globalization;
+using RocketAspire.Operations;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary>The options that name a cluster, which each command with a connection has.</summary>
 internal sealed class ConnectionOptions
 {
     private readonly Option<string?> _nameServers = new("--name-servers", "-n")
@@ -106,7 +106,6 @@ internal sealed class ConnectionOptions
         foreach (var option in all) command.Options.Add(option);
     }
 
-    /// <exception cref="ToolException">The timeout is no time, or the name of a group is empty.</exception>
     public ConnectionChoice Read(ParseResult line) => new()
     {
         NameServers = line.GetValue(_nameServers),
@@ -127,7 +126,7 @@ internal sealed class ConnectionOptions
     private static TimeSpan ParseTimeout(string text) =>
         (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
             ? seconds
-            : TimeText.TryDuration(text)?.TotalSeconds) is > 0 and <= 3600 and var allowed
+            : Durations.TryParse(text)?.TotalSeconds) is > 0 and <= 3600 and var allowed
             ? TimeSpan.FromSeconds(allowed)
             : throw ToolException.WrongArgument($"--timeout: '{text}' is not allowed; allowed are up to 3600 seconds, such as 20 or 20s");
 }

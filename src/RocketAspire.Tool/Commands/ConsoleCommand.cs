@@ -3,13 +3,11 @@ using System.ComponentModel;
 using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Local;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq console</c>: the web console for any cluster, on this machine's loopback address.</summary>
 internal static class ConsoleCommand
 {
     public static Command Create(ToolHost host, ConnectionOptions connection)

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using RocketAspire.Client;
+using RocketAspire.Platform;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq context</c>: clusters that are saved under a name.</summary>
 internal static class ContextCommands
 {
     public static Command Create(ToolHost host, ConnectionOptions connection, Option<string> output)
@@ -81,9 +81,10 @@ internal static class ContextCommands
                 TrustAny = choice.TrustsAny,
             };
             file.Write(saved);
+            var word = Shell.Word(context);
             host.Output.WriteLine(saved.Current == context
                 ? $"saved context {context}, which is the current one"
-                : $"saved context {context}; commands go there only with --context {context}, or after rocketmq context use {context}");
+                : $"saved context {context}; commands go there only with --context {word}, or after rocketmq context use {word}");
             if (choice.AccessKey is null) NoteUnsaved(host, ConnectionChoice.AccessKeyVariable, "--access-key");
             if (choice.SecretKey is null) NoteUnsaved(host, ConnectionChoice.SecretKeyVariable, "--secret-key");
             return ToolExit.Success;
@@ -121,7 +122,6 @@ internal static class ContextCommands
         return name;
     }
 
-    /// <exception cref="ToolException">The file lacks the context.</exception>
     private static SavedContexts ReadWith(ContextFile file, string context)
     {
         var saved = file.Read();

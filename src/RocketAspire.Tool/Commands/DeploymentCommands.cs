@@ -15,7 +15,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>verify</c> and <c>restart</c>: the commands for a folder with the record of a cluster.</summary>
 internal static class DeploymentCommands
 {
     /// <summary>For the programs that <c>verify</c> calls, which only read.</summary>
@@ -38,7 +37,6 @@ internal static class DeploymentCommands
         return command;
     }
 
-    /// <returns>The exit code.</returns>
     public static async Task<int> VerifyAsync(
         Deployment deployment, RocketMQClientOptions options, ToolHost host, bool asJson, CancellationToken token)
     {
@@ -88,7 +86,6 @@ internal static class DeploymentCommands
     }
 
     /// <returns>The last line of a restart that has worked.</returns>
-    /// <exception cref="ToolException">It has ended early, or has left something wrong.</exception>
     public static async Task<string> RestartAsync(RollingRestart restart, CancellationToken token)
     {
         var count = await RunAsync(restart, token);

@@ -2,7 +2,6 @@ using System.CommandLine;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Tool.Connections;
@@ -11,7 +10,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq drill</c>: a failover under load, on a published cluster or on a local one of its own.</summary>
 internal sealed class DrillCommand
 {
     private static readonly TimeSpan LocalStartLimit = TimeSpan.FromMinutes(1);
@@ -113,7 +111,7 @@ internal sealed class DrillCommand
             throw refusal;
         if (nodes.FirstOrDefault(static one => one is { Failure: null, IsOutdated: true }) is { } outdated)
             throw NotMeasured($"{outdated.Name} doesn't run with the files of this publish; run rocketmq restart first");
-        return cluster.LeaderOf(nodes) ?? throw NotMeasured($"{group} has no master or leader that answers; see rocketmq verify");
+        return cluster.LeaderOf(nodes.Key) ?? throw NotMeasured($"{group} has no master or leader that answers; see rocketmq verify");
     }
 
     private static ToolException NotMeasured(string why, Exception? cause = null) =>

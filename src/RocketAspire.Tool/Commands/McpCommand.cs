@@ -5,7 +5,6 @@ using RocketAspire.Tool.Mcp;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq mcp</c>: a server for assistants on standard input and output.</summary>
 internal static class McpCommand
 {
     public static Command Create(ToolHost host, ConnectionOptions connection)

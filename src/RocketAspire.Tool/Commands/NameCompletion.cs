@@ -2,12 +2,10 @@ using System.CommandLine.Completions;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary>Completes the names of topics, groups and brokers by those of the cluster.</summary>
 internal static class NameCompletion
 {
     /// <summary>A shell that waits longer for a key seems to hang.</summary>

@@ -7,7 +7,6 @@ using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq recover</c>: plans, asks, rebuilds, and verifies.</summary>
 internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection)
 {
     private readonly Argument<string> _folder = DeploymentCommands.Folder();

@@ -1,7 +1,7 @@
 using System.CommandLine;
+using RocketAspire.Operations;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Targets;
-using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -36,7 +36,6 @@ internal sealed class RestartOptions
         foreach (var option in (Option[])[_close, _poll, _wait, _with, _prefix]) command.Add(option);
     }
 
-    /// <exception cref="ToolException">The folder has no cluster, or only the record of an adoption.</exception>
     public Deployment Open(ParseResult line, string folder)
     {
         var deployment = Deployment.Open(folder, line.GetValue(_with), LimitOf(line), line.GetValue(_prefix));
@@ -55,7 +54,7 @@ internal sealed class RestartOptions
     private static TimeSpan? DurationOf(ParseResult line, Option<string?> option)
     {
         if (line.GetValue(option) is not { } text) return null;
-        var duration = TimeText.TryDuration(text) ?? TimeText.TryDuration(text + "s")
+        var duration = Durations.TryParse(text) ?? Durations.TryParse(text + "s")
             ?? throw ToolException.WrongArgument($"{option.Name}: '{text}' is not allowed; allowed: a time such as 90s or 1h");
         return duration < LongestTimer ? duration : LongestTimer;
     }

@@ -3,7 +3,6 @@ using RocketAspire.Tool.Declarations;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary>The commands of <c>rocketmq</c>.</summary>
 internal static class RootCommands
 {
     public const string Json = "json";

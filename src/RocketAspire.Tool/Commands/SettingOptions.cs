@@ -1,6 +1,5 @@
 using System.CommandLine;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -25,7 +24,6 @@ internal sealed class SettingOptions
         }
     }
 
-    /// <exception cref="Hosting.RocketMQSettingException">A value is wrong; one line.</exception>
     public RocketMQSettings Read(ParseResult line, params GivenSetting[] others) => RocketMQSettings.Read(
     [
         .. _defaults,

@@ -1,13 +1,12 @@
 using System.CommandLine;
 using System.Diagnostics;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary><c>rocketmq up</c>: a local cluster in this process, until it is told to stop.</summary>
 internal sealed class UpCommand
 {
     private readonly SettingOptions _settings;

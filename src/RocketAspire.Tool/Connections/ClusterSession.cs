@@ -27,7 +27,6 @@ internal sealed record AnswerGap(string Subject, Exception Reason, string? Group
     public static AnswerGap Of(ClusterGap gap) => new(gap.Subject, gap.Reason, gap.Group, gap.IsWholeGroup);
 }
 
-/// <summary>One command's connection to a cluster.</summary>
 internal sealed class ClusterSession : IAsyncDisposable
 {
     private readonly SortedDictionary<string, AnswerGap> _gaps = new(StringComparer.Ordinal);
@@ -59,7 +58,6 @@ internal sealed class ClusterSession : IAsyncDisposable
     /// <summary>Raised on any thread, once for each text.</summary>
     public event Action<string>? NoteFound;
 
-    /// <summary>How answers name the cluster.</summary>
     public required string Name { get; init; }
 
     /// <summary>The broker groups of <c>--expect</c>.</summary>
@@ -77,13 +75,11 @@ internal sealed class ClusterSession : IAsyncDisposable
     public IEnumerable<ClusterGap> Missing => _missing.Values
         .OrderBy(static gap => gap.Group, StringComparer.Ordinal).ThenBy(static gap => gap.Subject, StringComparer.Ordinal);
 
-    /// <summary>The last view of the cluster that a call has read.</summary>
     public BrokerView? LastView { get; private set; }
 
     /// <summary>The exit code of a command that ends with an answer; a gap has its own.</summary>
     public int ExitCode { get; set; }
 
-    /// <summary>What the user should know beside the answer.</summary>
     public IReadOnlyList<string> Notes => [.. _notes.Keys.Order(StringComparer.Ordinal)];
 
     public RocketMQConnection Connection { get; }

@@ -1,10 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Adoption;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Tool.Connections;
@@ -18,7 +17,6 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
     private readonly Dictionary<string, ApacheRelease> _releases = new(StringComparer.Ordinal);
     private string? _cluster = cluster;
 
-    /// <exception cref="ToolException">A node doesn't answer, or the name servers don't have exactly one such cluster.</exception>
     public async Task<FoundNodes> RunAsync()
     {
         var view = await session.Admin.GetClusterInfoAsync(token);

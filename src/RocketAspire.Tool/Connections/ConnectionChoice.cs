@@ -1,14 +1,11 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Tool.Connections;
 
-/// <summary>How a command reaches its cluster.</summary>
-/// <param name="Name">How answers name the cluster.</param>
 /// <param name="Roots">The file of roots that certificates must lead to.</param>
 /// <param name="Cluster">One of several clusters on the name servers; null: all.</param>
 internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name, string? Roots, string? Cluster)
@@ -16,7 +13,6 @@ internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name,
     /// <summary>The broker groups of <c>--expect</c>.</summary>
     public IReadOnlyList<string> Expect { get; init; } = [];
 
-    /// <inheritdoc cref="ConnectionChoice.TrustsAny"/>
     public bool TrustsAny { get; init; }
 
     /// <summary>The saved context that names the cluster, if one does. Each session reads its groups anew.</summary>
@@ -26,7 +22,9 @@ internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name,
     {
         var seen = Context?.ReadGroups();
         var remembered = seen?.Of(Cluster).Select(group => new ExpectedGroup(
-            group, $"start it, or if it is gone for good: rocketmq context forget {Context?.Name} {group}", seen.NodesOf(group)));
+            group,
+            $"start it, or if it is gone for good: rocketmq context forget {Shell.Word(Context?.Name ?? "")} {Shell.Word(group)}",
+            seen.NodesOf(group)));
         return new(Options, Cluster)
         {
             Name = Name,
@@ -62,7 +60,6 @@ internal sealed record ConnectionChoice
 
     public string? Cluster { get; init; }
 
-    /// <inheritdoc cref="ChosenCluster.Expect"/>
     public IReadOnlyList<string> Expect { get; init; } = [];
 
     public string? AccessKey { get; init; }
@@ -82,10 +79,8 @@ internal sealed record ConnectionChoice
     /// <summary>How long each request may take; null: short enough for an error within five seconds.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
     public RocketMQClientOptions ToOptions(ToolHost host) => Resolve(host).Options;
 
-    /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
     public ChosenCluster Resolve(ToolHost host)
     {
         var (saved, context) = Find(host);
@@ -119,7 +114,6 @@ internal sealed record ConnectionChoice
         };
     }
 
-    /// <summary>Reads the broker groups that a saved context has seen.</summary>
     public static SeenGroups GroupsOf(ToolHost host, string context) =>
         new(host.SettingsFolder, context, text => host.Errors.WriteLine("rocketmq: " + text));
 
@@ -131,7 +125,7 @@ internal sealed record ConnectionChoice
         {
             var all = new ContextFile(host.SettingsFolder).Read();
             return all.Current is { } name && all.Contexts.TryGetValue(name, out var saved) && saved.NameServers != variable
-                ? $"{NameServersVariable}={variable} wins over the current context {name}; unset it, or add --context {name}"
+                ? $"{NameServersVariable}={variable} wins over the current context {name}; unset it, or add --context {Shell.Word(name)}"
                 : null;
         }
         catch (ToolException)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Input;
 
@@ -8,14 +9,14 @@ internal sealed class ContextFile(string folder)
 {
     private readonly string _path = Path.Combine(folder, "contexts.json");
 
-    /// <exception cref="ToolException">The file can't be read.</exception>
     public SavedContexts Read()
     {
         try
         {
-            var read = Parse().Read(SavedContextsJson.Default.SavedContexts);
-            // The generated reader leaves null for a key that the file doesn't have.
-            return new SavedContexts { Current = read?.Current, Contexts = new(read?.Contexts ?? [], StringComparer.Ordinal) };
+            var read = Parse().Read(SavedContextsJson.Default.SavedContexts) ?? new SavedContexts();
+            // The serializer lets null pass as an entry.
+            var contexts = read.Contexts.Where(static one => one.Value is not null).ToDictionary();
+            return read with { Contexts = new(contexts, StringComparer.Ordinal) };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -24,7 +25,6 @@ internal sealed class ContextFile(string folder)
     }
 
     /// <summary>Replaces the file in one step, so that a command beside this one never reads half of it. Comments stay.</summary>
-    /// <exception cref="ToolException">The file can't be written.</exception>
     public void Write(SavedContexts contexts)
     {
         var next = $"{_path}.{Environment.ProcessId}";
@@ -35,18 +35,13 @@ internal sealed class ContextFile(string folder)
             using (var file = SystemFiles.Current.CreatePrivateFile(next)) file.Write(content);
             SystemFiles.Current.Replace(next, _path);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
             throw Unusable(e);
         }
     }
 
-    private WrittenJson Parse()
-    {
-        if (!File.Exists(_path)) return WrittenJson.None;
-        using var file = File.OpenRead(_path);
-        return WrittenJson.Parse(file);
-    }
+    private WrittenJson Parse() => new(File.Exists(_path) ? EditedFile.ReadBytes(_path, WrittenJson.MaxBytes) : []);
 
     private ToolException Unusable(Exception e)
     {

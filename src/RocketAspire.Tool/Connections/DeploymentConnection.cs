@@ -4,7 +4,6 @@ using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Running;
 using RocketAspire.Production.Targets;
-using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Tool.Connections;
 

@@ -1,8 +1,8 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace RocketAspire.Tool.Connections;
 
-/// <summary>How to reach one cluster, as the file of contexts keeps it.</summary>
 internal sealed record SavedContext
 {
     /// <summary><c>ip:port;ip:port</c>.</summary>
@@ -20,23 +20,28 @@ internal sealed record SavedContext
     /// <summary>A PEM file with the roots that nodes' certificates lead to; null: the system's roots.</summary>
     public string? TrustedRoots { get; init; }
 
-    /// <inheritdoc cref="ConnectionChoice.TrustsAny"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TrustAny { get; init; }
 }
 
-/// <summary>All contexts of a user.</summary>
 internal sealed record SavedContexts
 {
     /// <summary>The one that commands use when nothing else names a cluster; null: none.</summary>
     public string? Current { get; init; }
 
-    public SortedDictionary<string, SavedContext> Contexts { get; init; } = new(StringComparer.Ordinal);
+    /// <remarks>With <c>init</c>, the generated reader would lose the default value.</remarks>
+    public SortedDictionary<string, SavedContext> Contexts { get; set; } = new(StringComparer.Ordinal);
 }
 
 [JsonSourceGenerationOptions(
     WriteIndented = true,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    PropertyNameCaseInsensitive = true,
+    ReadCommentHandling = JsonCommentHandling.Skip,
+    AllowTrailingCommas = true,
+    AllowDuplicateProperties = false,
+    RespectNullableAnnotations = true,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(SavedContexts))]
 internal sealed partial class SavedContextsJson : JsonSerializerContext;

@@ -1,8 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Publishing.Accounts;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Declarations;
@@ -19,8 +19,8 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     public bool KeepsUnlisted { get; init; }
 
     /// <summary>
-    /// Whether RocketAspire 0.1.0 has published these accounts. Its pruning left other accounts alone, and pipelines with its file rely on
-    /// that. Later publishes and exports say of each account whether it is an administrator.
+    /// Whether RocketAspire 0.1.0 has published these accounts. Its file lacks the accounts that were made by hand, whose permissions
+    /// pruning would remove. Other files say of each account whether it is an administrator.
     /// </summary>
     public static bool AreOfFirstRelease(IReadOnlyList<ListedAccount>? accounts) =>
         accounts is [{ Name: ClusterAccess.Administrator, IsAdministrator: true }, { Name: ClusterAccess.Application }, ..]
@@ -91,40 +91,69 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     {
         var copies = live.Nodes.Select(node => (node.Address, Account: node.Accounts.FirstOrDefault(one => one.Name == account.Name)))
             .ToList();
-        var (rules, differs, extra) = (account.Permissions ?? [], false, new List<PolicyEntryInfo>());
+        var extra = new List<PolicyEntryInfo>();
+        var differs = false;
         foreach (var (node, now) in copies)
         {
-            if (now is null) Differs(DriftAction.Create, node);
-            else if (account.IsAdministrator is { } wanted && wanted != now.IsAdministrator)
-                Differs(DriftAction.Change, node, "administrator", !wanted, wanted);
-            foreach (var rule in now is null ? [] : rules.Where(rule => !now.Permissions!.Any(one => AccountRules.AreSame(one, rule))))
-                Differs(DriftAction.Change, node, rule.Resource, Text(Find(now!.Permissions!, rule)), Text(rule));
-            foreach (var rule in (account.Permissions is null ? null : now?.Permissions)?.Where(one => Find(rules, one) is null) ?? [])
-            {
-                if (Find(extra, rule) is null) extra.Add(rule);
-                if (!live.Effective(now!.Permissions!).Contains(rule)) continue;
-                drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, Subject, account.Name, node, rule.Resource, Text(rule));
-                differs |= prunes;
-            }
+            differs |= AddMissing(account, node, now);
+            if (now is not null) differs |= AddExtra(account, node, now, extra);
         }
 
         if (!differs) return;
-        foreach (var rule in rules) AccountRules.Check(rule);
-        var before = copies.Select(static one => one.Account).FirstOrDefault(static one => one is not null);
+        foreach (var rule in account.Permissions ?? []) AccountRules.Check(rule);
         if (live.Version == 2)
         {
-            PlanUser(account, [.. copies.Where(static one => one.Account is null).Select(static one => one.Address)], extra);
+            var lacking = copies.Where(static one => one.Account is null).Select(static one => one.Address);
+            PlanUser(account, [.. lacking], extra);
         }
         else
         {
-            await PlanFileAccountAsync(account, before, extra, copies.Find(static one => one.Account is not null).Address);
+            var (holder, before) = copies.Find(static one => one.Account is not null);
+            await PlanFileAccountAsync(account, before, extra, holder);
+        }
+    }
+
+    /// <summary>Lists what a node lacks of the account, and returns whether it lacks anything.</summary>
+    private bool AddMissing(ListedAccount account, string node, ListedAccount? now)
+    {
+        if (now is null)
+        {
+            drift.Add(DriftAction.Create, Subject, account.Name, node);
+            return true;
         }
 
-        void Differs(DriftAction action, string node, string? setting = null, object? now = null, object? wanted = null)
+        var differs = false;
+        if (account.IsAdministrator is { } wanted && wanted != now.IsAdministrator)
         {
-            drift.Add(action, Subject, account.Name, node, setting, now, wanted);
+            drift.Add(DriftAction.Change, Subject, account.Name, node, "administrator", !wanted, wanted);
             differs = true;
         }
+
+        foreach (var rule in account.Permissions ?? [])
+        {
+            if (now.Permissions!.Any(one => AccountRules.AreSame(one, rule))) continue;
+            drift.Add(DriftAction.Change, Subject, account.Name, node, rule.Resource, Text(Find(now.Permissions!, rule)), Text(rule));
+            differs = true;
+        }
+
+        return differs;
+    }
+
+    /// <summary>Lists and collects a node's permissions that the file lacks, and returns whether one is to be deleted.</summary>
+    private bool AddExtra(ListedAccount account, string node, ListedAccount now, List<PolicyEntryInfo> extra)
+    {
+        if (account.Permissions is null || now.Permissions is null) return false;
+        var deletes = false;
+        foreach (var rule in now.Permissions)
+        {
+            if (Find(account.Permissions, rule) is not null) continue;
+            if (Find(extra, rule) is null) extra.Add(rule);
+            if (!live.Effective(now.Permissions).Contains(rule)) continue;
+            drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, Subject, account.Name, node, rule.Resource, Text(rule));
+            deletes |= prunes;
+        }
+
+        return deletes;
     }
 
     private void PlanUser(ListedAccount account, List<string> lacking, List<PolicyEntryInfo> extra)

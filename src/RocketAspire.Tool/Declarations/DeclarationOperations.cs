@@ -6,7 +6,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Declarations;
 
-/// <summary><c>export</c>, <c>diff</c> and <c>apply</c>: a cluster's topics, groups and permissions as a file.</summary>
 internal static class DeclarationOperations
 {
     private static readonly Input<string> File = Inputs.Target("file", "a YAML file as rocketmq export writes it; - reads standard input");

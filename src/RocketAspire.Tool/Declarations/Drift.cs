@@ -3,7 +3,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Declarations;
 
-/// <summary>What <c>apply</c> does about a difference.</summary>
 internal enum DriftAction
 {
     Create,
@@ -24,7 +23,6 @@ internal sealed class Drift
 {
     private readonly List<Difference> _differences = [];
 
-    /// <summary>The broker groups that were compared.</summary>
     public required IReadOnlyList<string> Brokers { get; init; }
 
     /// <summary>In the order in which they must run.</summary>

@@ -1,7 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Tool.Operations;
 
@@ -14,7 +14,6 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
 {
     public const string Disabled = "the disabled state";
 
-    /// <inheritdoc cref="LiveTables.Owns"/>
     public Predicate<string> Owns { get; init; } = static _ => true;
 
     /// <summary>The settings of accounts that a file has no keys for.</summary>

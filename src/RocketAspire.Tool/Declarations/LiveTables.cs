@@ -63,7 +63,6 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
         T? Agreed<T>(IEnumerable<T> values, string setting) where T : struct => OneValue(values, $"{setting} of topic {name}", note);
     }
 
-    /// <inheritdoc cref="DescribeTopic"/>
     public DeclaredGroup DescribeGroup(string name, Action<string> note)
     {
         var configs = Masters.Select(one => one.Tables.Groups.GetValueOrDefault(name)).OfType<SubscriptionGroupConfig>().ToList();

@@ -1,11 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Accounts;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Tool.Declarations;
 
-/// <summary>The secrets that a publish has written beside a topics file.</summary>
 internal sealed class SecretsBeside(string file)
 {
     private readonly Dictionary<string, string> _values =

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;

@@ -41,8 +41,6 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     public Task Exited { get; }
 
     /// <param name="switches">The console's own switches, beside those of the connection.</param>
-    /// <param name="errors">Receives the console's warnings.</param>
-    /// <exception cref="ToolException">The console is missing or can't be started.</exception>
     public static ConsoleProcess Start(RocketMQClientOptions cluster, IEnumerable<string> switches, TextWriter errors)
     {
         var program = Find() ?? throw new ToolException(ToolExit.Failed, $"this installation lacks {Program}; install the tool again");

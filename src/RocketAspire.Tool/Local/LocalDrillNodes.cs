@@ -3,7 +3,6 @@ using RocketAspire.Local;
 
 namespace RocketAspire.Tool.Local;
 
-/// <summary>A broker group of a cluster in this process, for a drill.</summary>
 internal sealed class LocalDrillNodes(InProcessCluster cluster, string group) : IDrillNodes
 {
     public string Group => group;

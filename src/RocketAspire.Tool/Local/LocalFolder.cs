@@ -22,7 +22,6 @@ internal sealed class LocalFolder : IDisposable
     /// <summary>Whether the data is still there after the run, as that of a temporary folder is after a failed internal check.</summary>
     public bool Stays => IsKept || ScratchFolder.HasFailure(Path);
 
-    /// <exception cref="Hosting.RocketMQSettingException">The folder can't be used, or another cluster uses it.</exception>
     public static LocalFolder Open(string? named)
     {
         if (named is null)

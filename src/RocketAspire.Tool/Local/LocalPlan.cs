@@ -4,8 +4,6 @@ using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 
 namespace RocketAspire.Tool.Local;
@@ -23,7 +21,6 @@ internal static class LocalPlan
         ClusterPlan.Named(settings.Topology ?? defaultTopology, ClusterName + "-cluster")!.With(settings);
 
     /// <summary>Places the cluster at its usual ports, or at free ones when the user leaves the choice.</summary>
-    /// <exception cref="RocketMQSettingException">The ports are taken, or the plan can't work.</exception>
     public static PlacedCluster Place(RocketMQSettings settings, DeclarationSet? declared, string folder, out int portOffset)
     {
         var plan = Of(settings, DefaultTopology) with
@@ -53,7 +50,7 @@ internal static class LocalPlan
 
     /// <summary>Reads the file of <c>--topics</c>; null without that option.</summary>
     public static DeclarationSet? TopicsOf(RocketMQSettings settings) =>
-        settings.Get(ClusterOptions.Topics) is { } path ? TopicsFile.Read(Path.GetFullPath(path), path) : null;
+        settings.TopicsPath is { } path ? TopicsFile.Read(Path.GetFullPath(path), path) : null;
 
     /// <summary>How the tool and the console reach the cluster. Kept settings of its brokers may demand an account or TLS.</summary>
     public static RocketMQClientOptions ClientOf(InProcessCluster cluster) => new()
@@ -64,6 +61,5 @@ internal static class LocalPlan
         Tls = ProbeTls.Of(cluster.Topology),
     };
 
-    /// <summary>How many nodes of a kind, as people say it.</summary>
     public static string Count(int number, string what) => string.Create(CultureInfo.InvariantCulture, $"{number} {what}{(number == 1 ? "" : "s")}");
 }

@@ -2,8 +2,6 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
@@ -24,7 +22,6 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, b
     public required NodeWarnings Warnings { get; init; }
 
     /// <summary>Starts a cluster, calls the function when it is ready, and then removes it.</summary>
-    /// <returns>The function's result.</returns>
     public static async Task<int> UseAsync(
         ToolHost host, RocketMQSettings settings, bool isVerbose, Func<ToolCluster, Task<int>> use, CancellationToken cancellationToken)
     {

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 

@@ -45,7 +45,6 @@ internal static class ToolSchema
         return JsonSerializer.SerializeToElement(schema, SchemaJson.Default.JsonObject);
     }
 
-    /// <exception cref="ToolException">A value is unknown, missing or wrong.</exception>
     public static InputValues Read(Operation operation, IDictionary<string, JsonElement>? arguments)
     {
         var values = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);

@@ -8,10 +8,9 @@ namespace RocketAspire.Tool.Moving;
 /// <summary>Reads the CSV files of the console's exports.</summary>
 internal static class CsvRows
 {
-    /// <summary>More than the largest frame in base64.</summary>
-    private const int MostCharacters = 32 * 1024 * 1024;
+    /// <summary>Far more than an export has.</summary>
+    private const int MostCells = 1000;
 
-    /// <exception cref="FormatException">A row is wrong.</exception>
     public static async IAsyncEnumerable<ImportedRow?> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
         using var reader = new StreamReader(input, new UTF8Encoding(false, throwOnInvalidBytes: true));
@@ -77,7 +76,7 @@ internal static class CsvRows
             }
 
             wasQuote = read == '"';
-            if (cell.Length > MostCharacters) throw new FormatException("a cell is larger than any message");
+            if (cells.Count >= MostCells) throw new FormatException($"a row may have at most {MostCells} cells");
         }
 
         return isQuoted ? throw new FormatException("the input ends inside a cell") : [.. cells, cell.ToString()];

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Operations;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Tool.Moving;
@@ -14,30 +15,18 @@ internal sealed record ExportPosition(string Topic, long From, long To, IReadOnl
     /// <summary>No message before the offsets was stored later. A newer one shows that the topic was created again.</summary>
     public long Newest { get; set; }
 
-    /// <summary>Version 0.1.0 read queue by queue, and printed the queue and offset at which it stopped.</summary>
-    public (string Broker, int Queue, long Offset)? Stop { get; init; }
-
-    /// <exception cref="FormatException">The text is no position.</exception>
     public static ExportPosition Parse(string text)
     {
         var parts = text.Split('+');
-        if (parts is [var head, _, ..] && head.Split(':') is [var mark, var first, var last, var newest])
+        if (parts is not [var head, _, ..] || head.Split(':') is not [var mark, var from, var to, var newest]) throw Wrong();
+        var offsets = new Dictionary<string, long[]>();
+        foreach (var part in parts[1..])
         {
-            var brokers = parts[1..].Select(one => one.Split('=') is [var broker, var offsets] ? (broker, offsets) : throw Wrong());
-            return new(mark, Number(first), Number(last), brokers.DistinctBy(static one => one.broker)
-                .ToDictionary(static one => one.broker, one => Array.ConvertAll(one.offsets.Split('.'), Number)))
-            {
-                Newest = Number(newest),
-            };
+            if (part.Split('=') is not [var broker, var ofQueues]) throw Wrong();
+            offsets.TryAdd(broker, Array.ConvertAll(ofQueues.Split('.'), Number));
         }
 
-        return text.Split(':') is [var topic, .. { Length: > 0 } name, var queue, var offset, var from, var to]
-            ? new(topic, Number(from), Number(to), new Dictionary<string, long[]>())
-            {
-                Newest = long.MaxValue,
-                Stop = (string.Join(':', name), (int)Math.Min(Number(queue), int.MaxValue), Number(offset)),
-            }
-            : throw Wrong();
+        return new(mark, Number(from), Number(to), offsets) { Newest = Number(newest) };
 
         long Number(string digits) => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
             : throw Wrong();
@@ -52,6 +41,9 @@ internal sealed record ExportPosition(string Topic, long From, long To, IReadOnl
     public void Pass(ExportedRecord read) =>
         (Offsets[read.Broker][read.Record.QueueId], Newest) = (read.Record.QueueOffset + 1, Math.Max(Newest, read.Record.StoreTimestamp));
 
-    public string ToOption() => FormattableString.Invariant($"--continue {Topic}:{From}:{To}:{Newest}")
-        + string.Concat(Offsets.Select(static one => $"+{one.Key}={string.Join('.', one.Value)}"));
+    public string ToOption()
+    {
+        var queues = string.Concat(Offsets.Select(static one => $"+{one.Key}={string.Join('.', one.Value)}"));
+        return "--continue " + Shell.Word(FormattableString.Invariant($"{Topic}:{From}:{To}:{Newest}{queues}"));
+    }
 }

@@ -22,10 +22,10 @@ internal sealed class ImportInput(long skip, string? fingerprint)
         : skip == 0 ? null
         : $"--skip {skip}{(fingerprint is null ? "" : " --fingerprint " + fingerprint)}";
 
-    /// <exception cref="FormatException">A message is wrong; the text says which.</exception>
     public async IAsyncEnumerable<MovedMessage> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
-        var (stream, first) = await OpenAsync(input, stop);
+        var limited = new LimitedInput(input);
+        var (stream, first) = await OpenAsync(limited, stop);
         var rows = first switch
         {
             null => AsyncEnumerable.Empty<ImportedRow?>(),
@@ -47,6 +47,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
             {
                 while (await reader.MoveNextAsync())
                 {
+                    limited.EndMessage();
                     var row = reader.Current;
                     sum = unchecked((sum * 31) + (uint)JavaString.HashCode(row?.MessageId ?? row?.Id ?? row?.Body ?? ""));
                     var passed = (number + 1, sum);
@@ -105,7 +106,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
         for (var seen = 0; ; seen = (int)read.Buffer.Length)
         {
             read = await pipe.ReadAtLeastAsync(seen + 1, stop);
-            var first = read.Buffer.ToArray().Select(static one => (char?)one).FirstOrDefault(static one => !char.IsWhiteSpace(one!.Value));
+            var first = read.Buffer.Slice(seen).ToArray().AsSpan().TrimStart(" \t\r\n"u8) is [var letter, ..] ? (char?)letter : null;
             pipe.AdvanceTo(read.Buffer.Start);
             if (first is not null || read.IsCompleted) return (pipe.AsStream(), first);
         }

@@ -41,7 +41,6 @@ internal sealed record ImportedRow
 
     public string? Body { get; init; }
 
-    /// <inheritdoc cref="Tag"/>
     public string? Id { get; init; }
 
     // Exports also say where and when a message was stored. The reader knows these fields, so that it can refuse a mistyped one.
@@ -59,7 +58,6 @@ internal sealed record ImportedRow
     public long? BodyBytes { get; init; }
 
     /// <param name="number">Its place in the input, from 1.</param>
-    /// <exception cref="FormatException">No broker would accept it.</exception>
     public MovedMessage ToMessage(long number, Action pass)
     {
         var body = (BodyEncoding, Body) switch

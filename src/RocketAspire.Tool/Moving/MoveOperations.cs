@@ -8,7 +8,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Moving;
 
-/// <summary>Moves many messages: to standard output, from standard input, and between clusters.</summary>
 internal static class MoveOperations
 {
     private const string Noun = "message";

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Tool.Moving;
 
-/// <summary>A message on its way into a topic.</summary>
 /// <param name="Properties">Those of the application, with tag, keys, id, sharding key and priority.</param>
 internal sealed record MovedMessage(ReadOnlyMemory<byte> Body, List<KeyValuePair<string, string>> Properties, int Flag)
 {

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Tool.Moving;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Connections;
@@ -59,7 +58,6 @@ internal sealed class TopicExport
     /// <summary>The broker groups that are read. Name servers forget a group whose nodes have all stopped.</summary>
     public IReadOnlyList<string> Brokers => [.. _offsets.Keys];
 
-    /// <summary>Finds the range of each queue.</summary>
     public static async Task<TopicExport> OpenAsync(OperationCall call, string topic)
     {
         var (export, start) = (new TopicExport(call, topic), call.Get(Continue));
@@ -107,26 +105,20 @@ internal sealed class TopicExport
 
     private void DemandBrokers(ExportPosition? start)
     {
-        if (_call.Session.Named.Concat(start?.Offsets.Keys ?? []).Append(start?.Stop?.Broker).OfType<string>().Except(Brokers)
-            .FirstOrDefault() is { } gone)
+        if (_call.Session.Named.Concat(start?.Offsets.Keys ?? []).Except(Brokers).FirstOrDefault() is { } gone)
         {
             throw new ToolException(ToolExit.Unreachable, $"broker group {gone} is not running, or lacks topic {_topic}; start it");
         }
     }
 
-    private async Task AddAsync(Protocol.Bodies.MessageQueue queue, TopicOffset bounds, ExportPosition? start)
+    private async Task AddAsync(MessageQueue queue, TopicOffset bounds, ExportPosition? start)
     {
         var (broker, id) = (queue.BrokerName, queue.QueueId);
         // Brokers before 5.0 return the nearest message, or any of those with that time. So both ends get a margin.
         var begin = _from == 0 ? bounds.MinOffset : await SearchAsync(queue, _from - 1) - 1;
         var end = _to == 0 ? bounds.MaxOffset : await SearchAsync(queue, _to + 2) + 1;
         (begin, end) = (Math.Max(begin, bounds.MinOffset), Math.Min(end, bounds.MaxOffset));
-        if (start?.Stop is var (last, lastId, offset))
-        {
-            var order = broker == last ? id.CompareTo(lastId) : string.CompareOrdinal(broker, last);
-            begin = order < 0 ? end : order == 0 ? offset : begin;
-        }
-        else if (start?.Offsets.GetValueOrDefault(broker) is { } offsets && id < offsets.Length)
+        if (start?.Offsets.GetValueOrDefault(broker) is { } offsets && id < offsets.Length)
         {
             begin = offsets[id];
             if (begin > bounds.MaxOffset || (begin > bounds.MinOffset
@@ -170,7 +162,7 @@ internal sealed class TopicExport
         .Contains(_wanted.Key) == true)
         && _wanted.Filter?.Matches(record.Properties.Span) != false;
 
-    private Task<long> SearchAsync(Protocol.Bodies.MessageQueue queue, long time) => _call.Admin.Topics
+    private Task<long> SearchAsync(MessageQueue queue, long time) => _call.Admin.Topics
         .SearchOffsetAsync(_addresses[queue.BrokerName], _topic, queue.QueueId, DateTimeOffset.FromUnixTimeMilliseconds(time), _call.Token);
 
     private Task<PullResult> PullAsync(string broker, int id, long offset, int batch, CancellationToken cancellationToken) =>

@@ -8,7 +8,6 @@ using RocketAspire.Client.Sending;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Tool.Moving;
 

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Tool.Output;
 
@@ -171,8 +170,6 @@ internal static class AccountOperations
         : throw new ToolException(ToolExit.Failed,
             "this cluster uses ACL 1.0, where permissions belong to the account; use rocketmq account update --topic --group");
 
-    /// <summary>Finds out by its settings which access control the cluster uses.</summary>
-    /// <exception cref="ToolException">The cluster has no accounts.</exception>
     private static async Task<int> FindAclAsync(OperationCall call) =>
         await AclOfAsync(call) is > 0 and var version ? version
         : throw new ToolException(ToolExit.Failed, "the brokers have no accounts: all clients may do everything; "

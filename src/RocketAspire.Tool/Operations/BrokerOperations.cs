@@ -5,7 +5,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Brokers: state, settings, producers, rates, cleanup.</summary>
 internal static class BrokerOperations
 {
     private const string Noun = "broker";

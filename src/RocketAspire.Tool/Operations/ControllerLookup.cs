@@ -1,16 +1,13 @@
 using RocketAspire.Client;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Finds the controllers of a cluster, and the one that leads.</summary>
 internal static class ControllerLookup
 {
     /// <summary>What each operation with controllers takes.</summary>
     public static readonly Input<IReadOnlyList<string>?> Addresses = Inputs.Addresses(
         "controllers", "addresses of controllers, ip:port;ip:port; by default those that the cluster's settings name");
 
-    /// <exception cref="ToolException">The cluster has no controller that its settings name.</exception>
     public static async Task<IReadOnlyList<string>> AllAsync(OperationCall call)
     {
         if (call.Get(Addresses) is { } given) return given;
@@ -22,7 +19,6 @@ internal static class ControllerLookup
     }
 
     /// <summary>Asks all controllers at once, so that silent ones cost no time while another answers.</summary>
-    /// <exception cref="ToolException">The controllers have no leader.</exception>
     public static async Task<string> LeaderAsync(OperationCall call)
     {
         var addresses = await AllAsync(call);

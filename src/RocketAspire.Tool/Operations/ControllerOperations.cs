@@ -1,12 +1,10 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Remoting;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Controllers: state and settings.</summary>
 internal static class ControllerOperations
 {
     private const string Noun = "controller";

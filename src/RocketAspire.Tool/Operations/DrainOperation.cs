@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
+using RocketAspire.Platform;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
@@ -39,7 +41,7 @@ internal static class DrainOperation
         };
 
     private static Input<TimeSpan?> Duration(string name, string description) => new(name, description, static text =>
-        TimeText.TryDuration(text) is { Ticks: > 0 } time ? time
+        Durations.TryParse(text) is { Ticks: > 0 } time ? time
         : throw new FormatException($"'{text}' is no duration; write 90s, 30m or 2h"));
 
     private static async Task<Proposal> PlanAsync(OperationCall call)
@@ -88,7 +90,8 @@ internal static class DrainOperation
         DrainObstacle.MissingTopics => $"only {name} accepts messages of {Some(obstacle)}; add --copy, or put each topic on another group "
             + "with rocketmq topic create TOPIC --broker GROUP",
         DrainObstacle.ClosedTopics =>
-            $"no other group accepts messages of {Some(obstacle)}; see rocketmq topic route {obstacle.First()} and rocketmq broker list",
+            $"no other group accepts messages of {Some(obstacle)}; see rocketmq topic route {Shell.Word(obstacle.First())} and "
+                    + "rocketmq broker list",
         DrainObstacle.OrderedRoutes => $"the name servers' value ORDER_TOPIC_CONFIG sends {Some(obstacle)} to {name} whatever its "
             + "permissions are; change it with rocketmq name-server put-value",
         _ => $"a remaining broker group lacks the consumer groups {Some(obstacle)} and creates none; add --copy, or use "
@@ -162,7 +165,7 @@ internal static class DrainOperation
         var facts = new AnswerFacts(headline)
         {
             Next = watch.CanGo
-                ? $"{name} can go: remove it from the AppHost, and publish with --drained {name}"
+                ? $"{name} can go: remove it from the AppHost, and publish with --drained {Shell.Word(name)}"
                 : $"keep {name} and its consumers running, and repeat this command, or add --wait 1h",
         }.With("canGo", watch.CanGo).With("sendsHaveCeased", watch.HaveSendsCeased).With("waiting", Table(items));
         return abandoned.Count > 0 ? facts.With("abandoned", Table(abandoned)) : facts;
@@ -182,14 +185,15 @@ internal static class DrainOperation
     private static string? Remark(DrainItem item) => item.Kind switch
     {
         Remainder.Unread when item.Holder is { } group =>
-            $"it has no offsets, as when it broadcasts; when it is done, add --abandon {group}",
-        Remainder.Unread => $"no group has offsets in it; consume it, or add --abandon {item.Subject}",
+            $"it has no offsets, as when it broadcasts; when it is done, add --abandon {Shell.Word(group)}",
+        Remainder.Unread => $"no group has offsets in it; consume it, or add --abandon {Shell.Word(item.Subject!)}",
         Remainder.Popped => "batches that the broker has not settled",
         Remainder.Delayed => "delay levels, and retries that are not due",
         Remainder.Timed => "timers; on Apache's brokers also recent pops",
         Remainder.Transactions => "open, or not yet checked by the broker",
-        Remainder.GivenUp => $"transactions whose producers never answered; add --abandon {item.Subject}",
-        Remainder.DeadLetters => $"rocketmq message resend --all --group {item.Holder}, or add --abandon {item.Subject}",
+        Remainder.GivenUp => $"transactions whose producers never answered; add --abandon {Shell.Word(item.Subject!)}",
+        Remainder.DeadLetters =>
+            $"rocketmq message resend --all --group {Shell.Word(item.Holder!)}, or add --abandon {Shell.Word(item.Subject!)}",
         Remainder.Arriving => "in the commit log, and not yet in a queue",
         Remainder.Writable => "this node has not learned of the drain yet",
         Remainder.Stranded => "this name server knows no other group that accepts the topic",

@@ -1,13 +1,13 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Consumer groups: backlog, clients, settings, deletion.</summary>
 internal static class GroupOperations
 {
     private const string Noun = "group";
@@ -143,7 +143,7 @@ internal static class GroupOperations
         var clients = await call.Reader.Groups.GetConnectionsAsync(group, call.Token);
         if (clients is null) await Lookup.GroupAsync(call, group);
         if (clients?.Connections.Any(one => one.ClientId == client) is not true)
-            throw ToolException.NotFound($"group {group} has no connected client {client}; see rocketmq group clients {group}");
+            throw ToolException.NotFound($"group {group} has no connected client {client}; see rocketmq group clients {Shell.Word(group)}");
         var report = await call.Admin.Groups.GetRunningInfoAsync(group, client, call.Get(Stacks), call.Token);
         return ClientReport.Read(report);
     }

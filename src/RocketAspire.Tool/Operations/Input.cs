@@ -48,14 +48,11 @@ internal abstract record Input(string Name, string Description)
     public abstract void Check(string text);
 }
 
-/// <inheritdoc cref="Input"/>
 internal sealed record Input<T>(string Name, string Description, Func<string, T> Parse) : Input(Name, Description)
 {
-    /// <inheritdoc/>
     public override void Check(string text) => Parse(text);
 }
 
-/// <summary>Makes inputs.</summary>
 internal static class Inputs
 {
     /// <summary>What each operation with topics or groups takes.</summary>

@@ -6,7 +6,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Why a consumer group lags.</summary>
 internal static class LagOperations
 {
     /// <summary>Clients commit their offsets every five seconds, so this time covers two commits.</summary>

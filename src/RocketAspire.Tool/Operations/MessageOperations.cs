@@ -5,7 +5,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Messages: follow, find, show, trace.</summary>
 internal static class MessageOperations
 {
     private const string Noun = "message";

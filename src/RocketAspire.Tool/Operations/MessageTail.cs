@@ -2,9 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Tool.Operations;
 

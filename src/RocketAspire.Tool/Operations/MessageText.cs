@@ -1,17 +1,17 @@
 using System.Text;
 using System.Text.Unicode;
+using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>A stored message as the tool prints it.</summary>
 internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
 {
     public const string DataPrefix = "data:;base64,";
 
-    /// <summary>The columns of <see cref="Row"/>.</summary>
     public static readonly string[] Columns = ["storedAt", "queue", "offset", "tag", "keys", "id", "body"];
     public static readonly string[] DeadLetterColumns = [.. Columns[..^1], "reason", Columns[^1]];
 
@@ -26,7 +26,6 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
     public object?[] DeadLetterRow() => [.. Row()[..^1], Received.DeadLetterReason, Text];
 
     /// <param name="topic">A producer's id needs it; with null the id is a broker's.</param>
-    /// <exception cref="ToolException">There is no such message, or the topic is needed.</exception>
     public static async Task<MessageText> FindAsync(OperationCall call, string id, string? topic)
     {
         if (topic is not null) await Lookup.TopicAsync(call, topic);
@@ -42,7 +41,7 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
             ? ToolException.NotFound($"{host} no longer has message {id}; brokers delete messages after their retention time")
             : topic is null
             ? ToolException.WrongArgument($"'{id}' is no id of a broker of this cluster; with a producer's id also give --topic")
-            : ToolException.NotFound($"topic {topic} has no message {id}; look for it with rocketmq message find {topic}");
+            : ToolException.NotFound($"topic {topic} has no message {id}; look for it with rocketmq message find {Shell.Word(topic)}");
 
         // Any group may have a copy of the log of a broker that is no longer registered.
         IEnumerable<string> ReplicasOf(string address) => view.Nodes.GroupBy(static one => one.BrokerName, static one => one.Address)

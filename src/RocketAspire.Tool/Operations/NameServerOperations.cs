@@ -1,12 +1,11 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Name servers: state, settings, key-value tables.</summary>
 internal static class NameServerOperations
 {
     private const string Noun = "name-server";
@@ -94,7 +93,7 @@ internal static class NameServerOperations
     {
         var (space, key) = (call.Need(Space), call.Need(Key));
         var value = (await ReadAllAsync(call)).FirstOrDefault(static one => one is not null)
-            ?? throw ToolException.NotFound($"{space} has no value {key}; see rocketmq name-server values {space}");
+            ?? throw ToolException.NotFound($"{space} has no value {key}; see rocketmq name-server values {Shell.Word(space)}");
         return Change(call, null, () => call.Admin.NameServers.DeleteValueAsync(space, key, call.Token)).Present(
             new AnswerFacts("would delete a value on all name servers").With("key", key).With("value", value),
             new AnswerFacts($"deleted {key}").With("nameServers", call.Connection.NameServers));

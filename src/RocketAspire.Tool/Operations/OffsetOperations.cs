@@ -1,10 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Output;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Offsets of consumer groups: show, reset, set, copy.</summary>
 internal static class OffsetOperations
 {
     private const string Noun = "offset";
@@ -74,7 +73,7 @@ internal static class OffsetOperations
     {
         var (group, topic, queue, offset) = (call.Need(Group), call.Need(Topic), (int)call.Need(Queue)!.Value, call.Need(Offset)!.Value);
         var broker = (await Lookup.BrokerAsync(call, call.Need(Broker))).BrokerName;
-        var offsets = new Dictionary<WireQueue, long> { [new(topic, broker, queue)] = offset };
+        var offsets = new Dictionary<MessageQueue, long> { [new(topic, broker, queue)] = offset };
         return (await OffsetOps.SetAsync(call, topic, group, offsets, movesClients: false)).Present(
             moves => Moves($"would move group {group} in topic {topic}", moves),
             new AnswerFacts($"group {group} continues at offset {offset} of queue {queue} of {broker}")).AskingFirst(call);

@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 

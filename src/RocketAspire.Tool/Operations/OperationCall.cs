@@ -3,13 +3,11 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
-using RocketAspire.Remoting;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>One use of an operation: its cluster and its values.</summary>
 internal sealed record OperationCall : OperationContext
 {
     /// <param name="host">Null for an assistant, whose standard streams belong to its protocol.</param>
@@ -29,7 +27,6 @@ internal sealed record OperationCall : OperationContext
     /// <summary>Returns the default of the type when the value isn't given.</summary>
     public T? Get<T>(Input<T> input) => All(input) is [var value, ..] ? value : default;
 
-    /// <summary>Returns a required value.</summary>
     public T Need<T>(Input<T> input) => All(input)[0];
 
     public IReadOnlyList<T> All<T>(Input<T> input) => [.. Values.Find(input.Name)
@@ -37,7 +34,6 @@ internal sealed record OperationCall : OperationContext
         .Select(input.Parse)];
 
     /// <summary>Returns the pairs of an input by their names.</summary>
-    /// <exception cref="ToolException">A name stands there twice.</exception>
     public Dictionary<string, string> Table(Input<KeyValuePair<string, string>> input) =>
         All(input).CountBy(static pair => pair.Key).FirstOrDefault(static name => name.Value > 1).Key is { } twice
             ? throw ToolException.WrongArgument($"{input.Name}: {twice} is given twice")
@@ -147,7 +143,6 @@ internal sealed record OperationCall : OperationContext
     }
 }
 
-/// <summary>The values of an operation as texts, by the names of its inputs.</summary>
 internal sealed class InputValues(IReadOnlyDictionary<string, IReadOnlyList<string>> values)
 {
     public IReadOnlyList<string> Find(string name) => values.GetValueOrDefault(name) ?? [];

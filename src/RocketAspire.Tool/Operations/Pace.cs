@@ -60,7 +60,6 @@ internal sealed class Pace(OperationCall call, string verb)
         _count += messages;
     }
 
-    /// <summary>Reports the progress when the last report is old enough.</summary>
     public void Report(long done, long? total, string? otherVerb = null)
     {
         lock (_gate)

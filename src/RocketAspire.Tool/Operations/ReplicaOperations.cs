@@ -1,12 +1,11 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Restarting;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>The replicas of the broker groups whose masters controllers replace.</summary>
 internal static class ReplicaOperations
 {
     private const string Noun = "controller";
@@ -83,7 +82,6 @@ internal static class ReplicaOperations
             .With("change", table);
     }
 
-    /// <exception cref="ToolException">There is no such replica, or it can't become the master.</exception>
     private static async Task<(LedGroup Group, ReplicaIdentity Next)> NextMasterAsync(OperationCall call)
     {
         var led = await GroupAsync(call);
@@ -156,7 +154,6 @@ internal static class ReplicaOperations
         return (led, gone);
     }
 
-    /// <exception cref="ToolException">The controllers don't know the group.</exception>
     private static async Task<LedGroup> GroupAsync(OperationCall call)
     {
         var name = call.Need(Broker);

@@ -6,7 +6,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Delivers messages again.</summary>
 internal static class ResendOperations
 {
     private const string Noun = "message";

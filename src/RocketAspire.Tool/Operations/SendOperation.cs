@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using System.Text.Unicode;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
@@ -9,7 +8,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary><c>message send</c>.</summary>
 internal static class SendOperation
 {
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
@@ -28,7 +26,7 @@ internal static class SendOperation
 
     private static readonly Input<string> ShardingKey = Inputs.Text("sharding-key", "messages with the same sharding key stay in order");
     private static readonly Input<TimeSpan?> Delay =
-        new("delay", "deliver it after this time, such as 30s, 10m or 2h; needs RocketMQ 5", static text => TimeText.TryDuration(text)
+        new("delay", "deliver it after this time, such as 30s, 10m or 2h; needs RocketMQ 5", static text => Durations.TryParse(text)
             ?? throw new FormatException($"'{text}' is not allowed; allowed: a number with s, m, h or d, such as 30s"));
 
     private static readonly Input<long?> DelayLevel =
@@ -92,7 +90,7 @@ internal static class SendOperation
             ? await ReadAsync(call, host)
             : Encoding.UTF8.GetBytes(host.ReadKeyboard());
         if (body.Span is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]) call.Note("the body begins like UTF-16 text; its bytes are sent unchanged");
-        if (!call.Has(FromFile) && IsText(body.Span))
+        if (!call.Has(FromFile) && BodyText.IsText(body.Span))
         {
             // echo and editors end a text with a line break, and PowerShell may begin it with a mark. Neither is part of the message.
             if (body.Span.StartsWith(Encoding.UTF8.Preamble)) body = body[3..];
@@ -101,10 +99,6 @@ internal static class SendOperation
 
         return body.IsEmpty ? throw ToolException.WrongArgument("body is missing") : body;
     }
-
-    /// <summary>Binary formats can be valid UTF-8, but they have control characters that texts lack.</summary>
-    private static bool IsText(ReadOnlySpan<byte> body) =>
-        Utf8.IsValid(body) && !body.ContainsAnyInRange<byte>(0, 8) && !body.ContainsAnyInRange<byte>(14, 26);
 
     private static async Task<ReadOnlyMemory<byte>> ReadAsync(OperationCall call, ToolHost host)
     {

@@ -1,20 +1,20 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Reads times as people write them.</summary>
 internal static partial class TimeText
 {
     /// <summary>
     /// A time without a zone is local. mqadmin's forms work too: <c>now</c>, milliseconds, <c>2026-01-31#12:00:00:000</c>.
     /// </summary>
-    /// <exception cref="FormatException">The text is neither a time nor a duration.</exception>
     public static DateTimeOffset Parse(string text, TimeProvider? clock = null)
     {
         const DateTimeStyles Local = DateTimeStyles.AssumeLocal;
         var culture = CultureInfo.InvariantCulture;
-        if ((text == "now" ? TimeSpan.Zero : TryDuration(text)) is { } ago) return (clock ?? TimeProvider.System).GetUtcNow() - ago;
+        var age = text == "now" ? TimeSpan.Zero : Durations.TryParse(text);
+        if (age is not null) return (clock ?? TimeProvider.System).GetUtcNow() - age.Value;
         if (text.Length == 13 && long.TryParse(text, NumberStyles.None, culture, out var ms))
             return DateTimeOffset.FromUnixTimeMilliseconds(ms);
         if (DateTimeOffset.TryParseExact(text, "yyyy-MM-dd#HH:mm:ss:fff", culture, Local, out var time)) return time;
@@ -34,24 +34,6 @@ internal static partial class TimeText
             throw ToolException.WrongArgument(
                 $"a date means the midnight at its start, so --from and --to are the same moment; for the whole day, give --to {next}");
         }
-    }
-
-    /// <summary>Reads a whole number with a unit: <c>ms</c>, <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
-    public static TimeSpan? TryDuration(string text)
-    {
-        const int Longest = 100_000;
-        var digits = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
-        if (digits < 1 || !int.TryParse(text.AsSpan(0, digits), CultureInfo.InvariantCulture, out var number) || number > Longest)
-            return null;
-        return text[digits..] switch
-        {
-            "ms" => TimeSpan.FromMilliseconds(number),
-            "s" => TimeSpan.FromSeconds(number),
-            "m" => TimeSpan.FromMinutes(number),
-            "h" => TimeSpan.FromHours(number),
-            "d" => TimeSpan.FromDays(number),
-            _ => null,
-        };
     }
 
     /// <summary>A date that begins with its year or names its month, or a time of today.</summary>

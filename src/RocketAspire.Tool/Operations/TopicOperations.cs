@@ -7,7 +7,6 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Topics: list, settings, routes, deletion.</summary>
 internal static class TopicOperations
 {
     private const string Noun = "topic";

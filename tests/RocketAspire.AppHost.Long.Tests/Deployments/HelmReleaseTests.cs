@@ -4,7 +4,6 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-/// <summary>What a deployment advises about Helm's releases and another version of Aspire.</summary>
 public sealed class HelmReleaseTests : IDisposable
 {
     private static readonly string[] Staging = ["--environment=Staging", "--RocketMQ:rocketmq:KubernetesNamespace=mq-staging"];
@@ -35,7 +34,7 @@ public sealed class HelmReleaseTests : IDisposable
     public async Task A_release_without_a_mark_belongs_to_the_owner_of_its_cluster_until_the_user_marks_it()
     {
         const string Marking = "kubectl --kubeconfig own.conf annotate --overwrite namespace shop rocketaspire.release/fixed=";
-        await InstallAsync("fixed");
+        await _kubernetes.InstallAsync("fixed");
         _kubernetes.Answer(Marking);
         _kubernetes.Add("", "{kind: Namespace, metadata: {name: billing, annotations: {rocketaspire.application: Billing/staging}}}");
         _kubernetes.Answer("kubectl label --overwrite namespace shop rocketmq-client/billing=true");
@@ -47,8 +46,8 @@ public sealed class HelmReleaseTests : IDisposable
     [Fact]
     public async Task A_release_in_the_former_namespace_is_named_until_it_is_gone()
     {
-        await InstallAsync(null);
-        Use("moved", null);
+        await _kubernetes.InstallAsync(null);
+        _kubernetes.UseHelm("moved", null);
         Assert.Contains("remove it with helm --kubeconfig own.conf uninstall production -n shop", await Deployment.RunAsync());
         Assert.Equal(Services, Deployment.Calls[^1]);
         _kubernetes.Answer("kubectl -n shop delete deployments");
@@ -58,32 +57,9 @@ public sealed class HelmReleaseTests : IDisposable
     [Fact]
     public async Task Advised_commands_quote_a_kubeconfig_with_a_blank()
     {
-        await InstallAsync(null);
-        Use("moved", null, "my files");
+        await _kubernetes.InstallAsync(null);
+        _kubernetes.UseHelm("moved", null, "my files");
         Assert.Contains("helm --kubeconfig \"my files\" uninstall", await Deployment.RunAsync());
         await Deployment.RefusesAsync("--with 'kubectl --kubeconfig \"my files\"'", "--broker-cpus=3");
     }
-
-    private async Task InstallAsync(string? release)
-    {
-        Use("shop", release);
-        await Deployment.DeploysAsync();
-        _kubernetes.Add("shop", $$"""
-            kind: Deployment
-            metadata:
-              name: shop-deployment
-              labels: {app.kubernetes.io/managed-by: Helm, app.kubernetes.io/component: shop}
-              annotations: {meta.helm.sh/release-name: {{release ?? "production"}} }
-            spec: {replicas: 1}
-            """);
-    }
-
-    private void Use(string space, string? release, string file = "own.conf") => Deployment.Environment = () =>
-    {
-        var environment = new PublicHelm.KubernetesEnvironmentResource { KubeConfigPath = file };
-        environment.Annotations.Add(new PublicHelm.KubernetesNamespaceAnnotation(ReferenceExpression.Create($"{space}")));
-        if (release is not null)
-            environment.Annotations.Add(new PublicHelm.HelmReleaseNameAnnotation(ReferenceExpression.Create($"{release}")));
-        return environment;
-    };
 }

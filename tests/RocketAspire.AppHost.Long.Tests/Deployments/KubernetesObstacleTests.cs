@@ -6,7 +6,6 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-/// <summary>Which obstacles end the wait of a deployment, and which ones it waits for.</summary>
 public sealed class KubernetesObstacleTests : IDisposable
 {
     private const string Pending = "{phase: Pending}";

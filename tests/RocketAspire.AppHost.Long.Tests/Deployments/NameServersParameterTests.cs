@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-/// <summary>The parameter that tells a published application its cluster.</summary>
 public sealed class NameServersParameterTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -9,8 +9,6 @@ public sealed class ClusterCommandTests
 {
     private static readonly int[] Waiting = [.. Enumerable.Range(1, 20)];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_cluster_starts_stops_and_restarts_by_its_commands_and_keeps_its_messages()
     {

@@ -24,8 +24,6 @@ public sealed partial class ConsoleFailoverTests : IDisposable
     private string[] _boxes = [];
     private string _topology = "";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private bool Elects => _topology is "dledger" or "controller";
 
     [Theory]

@@ -7,7 +7,6 @@ using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.AppHost.Long.Tests.Failover;
 
-/// <summary>What Aspire's dashboard shows after README's commands.</summary>
 public sealed partial class DashboardFailoverTests
 {
     private const float LimitMs = 60_000;

@@ -5,11 +5,9 @@ using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.AppHost.Long.Tests.Failover;
 
-/// <summary>What each command of a node's resource does to a running cluster.</summary>
 public sealed class NodeCommandTests : IDisposable
 {
     private const string Topic = "Commands";
@@ -150,20 +148,12 @@ public sealed class NodeCommandTests : IDisposable
 
     private static async Task CommandsWorkWithoutArgumentsAsync(FailoverCluster cluster)
     {
-        // Three seconds each, since a send waits that long for a slave that is connected.
-        foreach (var command in (string[])["isolate", "isolate-in", "isolate-from-broker-a-s"])
-        {
-            await cluster.CommandAsync("broker-a", command);
-            Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
-            await cluster.CommandAsync("broker-a", "heal");
-            await AcknowledgedAsync(cluster);
-        }
-
-        await cluster.CommandAsync("broker-a", "isolate-from-namesrv");
-        await AcknowledgedAsync(cluster);
+        await cluster.CommandAsync("broker-a", "isolate");
+        Assert.Equal(SendStatus.FlushSlaveTimeout, (await SendAsync(cluster)).Status);
         await cluster.CommandAsync("broker-a", "heal");
+        await AcknowledgedAsync(cluster);
 
-        await cluster.CommandAsync("broker-a", "delay-peers");
+        await cluster.CommandAsync("broker-a", "slow-network");
         await TakesAsync(cluster, TimeSpan.FromMilliseconds(100));
         await cluster.CommandAsync("broker-a", "heal");
 
@@ -217,7 +207,7 @@ public sealed class NodeCommandTests : IDisposable
         {
             return (await SendAsync(cluster)).IsAcknowledged;
         }
-        catch (Exception e) when (e is RocketMQResponseException or Remoting.RemotingTimeoutException)
+        catch (Exception e) when (e is RocketMQResponseException or RemotingTimeoutException)
         {
             return false;
         }

@@ -2,7 +2,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Packages;
 
-/// <summary>Aspire's command line tool publishes an application that contains a cluster.</summary>
 public sealed class AspirePublishTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -56,7 +55,6 @@ public sealed class AspirePublishTests : IDisposable
 
     /// <param name="code">The expected exit code; null for any that tells a failure.</param>
     /// <param name="args">The command, its options and, behind two hyphens, the AppHost's own.</param>
-    /// <returns>What it printed.</returns>
     private async Task<string> AspireAsync(int? code, params string[] args)
     {
         var own = Array.IndexOf(args, "--") is >= 0 and var at ? at : args.Length;

@@ -8,7 +8,6 @@ namespace RocketAspire.AppHost.Long.Tests.Packages;
 internal static class OutsideAppHost
 {
     /// <param name="folder">Gets the AppHost and the packages.</param>
-    /// <param name="program">The AppHost's code.</param>
     /// <param name="options">For <c>dotnet build</c>.</param>
     public static async Task BuildAsync(TemporaryFolder folder, string program, params string[] options)
     {

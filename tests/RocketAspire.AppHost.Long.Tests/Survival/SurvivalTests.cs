@@ -18,8 +18,6 @@ public sealed class SurvivalTests
 {
     public static TheoryData<string> Rows => [.. Failures.Where(static row => Regex.IsMatch(row, Variable("ROCKETMQ_FAILURES") ?? ""))];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_suite_knows_each_row_column_and_word_of_the_table()
     {

@@ -1,10 +1,10 @@
 using RocketAspire.Broker.Simulation.Model;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Simulation.Clients;
 
-/// <summary>Reads a broker's answers.</summary>
 internal static class Answers
 {
     public static string Text(RemotingCommand? answer) =>

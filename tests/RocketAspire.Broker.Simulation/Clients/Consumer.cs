@@ -2,7 +2,6 @@ using RocketAspire.Broker.Simulation.Model;
 
 namespace RocketAspire.Broker.Simulation.Clients;
 
-/// <summary>The consumers of one subscription.</summary>
 internal abstract class Consumer(World world, Subscription reader)
 {
     public Subscription Reader => reader;

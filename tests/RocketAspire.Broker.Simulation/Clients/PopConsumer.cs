@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Simulation.Cluster;
 using RocketAspire.Broker.Simulation.Model;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -18,7 +19,6 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
     // Receipts that it has used, or whose topic was deleted.
     private readonly List<InHand> _stale = [];
 
-    /// <summary>The lite topics that it subscribes to.</summary>
     public string[] LiteTopics { get; set; } = Names.LiteTopics;
 
     private bool IsOrdered => Reader.Reading != Reading.Pop;

@@ -2,6 +2,7 @@ using System.Text;
 using RocketAspire.Broker.Simulation.Cluster;
 using RocketAspire.Broker.Simulation.Model;
 using RocketAspire.Broker.Simulation.Plans;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -35,7 +36,6 @@ internal sealed class Producer(World world)
 
     public Task SendToAsync(string topic, Random random) => SendAsync([Draw(random, topic)], isBatch: false);
 
-    /// <summary>Whether the topic takes a message now.</summary>
     public async Task<bool> ProbeAsync(string topic, int queueId)
     {
         var liteTopic = topic == Names.LiteParent ? world.Lite.Living.Keys.FirstOrDefault() ?? Names.LiteTopics[0] : null;

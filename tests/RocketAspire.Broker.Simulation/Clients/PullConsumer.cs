@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Simulation.Model;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;

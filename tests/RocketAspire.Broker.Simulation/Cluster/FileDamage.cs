@@ -4,7 +4,6 @@ using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Simulation.Cluster;
 
-/// <summary>A record of the log that damage has hit.</summary>
 /// <param name="From">Its first byte in the log.</param>
 /// <param name="MessageId">Null for a record of the broker's own.</param>
 /// <param name="Body">Where its body lies in the log. No checksum covers the other bytes.</param>
@@ -21,9 +20,7 @@ internal sealed record FileDamage(string Description, string Path, IReadOnlyList
     private static readonly string[] Folders = ["commitlog", "commitlog", "commitlog", "consumequeue", "index", "config", "store"];
 
     /// <summary>Null when the place that was drawn is spared, or the store has no such file.</summary>
-    /// <param name="device">The node's disk.</param>
     /// <param name="sparesLastRecord">After a kill, damage to the log's last record can't be told from an unfinished write.</param>
-    /// <param name="random">Chooses the place.</param>
     public static FileDamage? Inflict(PowerLossDevice device, bool sparesLastRecord, Random random)
     {
         var folder = Folders[random.Next(Folders.Length)];

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Broker.Simulation.Cluster;
 
-/// <summary>What an episode did, and what its nodes logged meanwhile.</summary>
 internal sealed class History(SimClock clock, bool isDetailed)
 {
     private const int LongestLine = 260;

@@ -1,6 +1,7 @@
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Simulation.Model;
 using RocketAspire.Broker.Simulation.Plans;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -50,7 +51,6 @@ internal sealed class SimCluster
     /// <summary>A write that has failed because the power is gone may have reached the disk.</summary>
     public bool HasLostPower => Nodes.Any(static node => node.Device.IsOff);
 
-    /// <summary>Whether all nodes run and have logs of the same length.</summary>
     public bool IsLevel =>
         Nodes.All(static node => node.Broker is not null)
         && Running.Select(static broker => broker.Store.MaxPhysicalOffset).Distinct().Count() == 1;

@@ -8,7 +8,6 @@ using ConsumerOffsets = RocketAspire.Protocol.Bodies.ConsumerOffsets;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>The nodes of an episode, and what they say about the topic and the group.</summary>
 internal sealed class GroupCluster(RocketMQTestServer server) : IAsyncDisposable
 {
     public const string Topic = "Orders";
@@ -79,7 +78,6 @@ internal sealed class GroupCluster(RocketMQTestServer server) : IAsyncDisposable
         }
     }
 
-    /// <summary>One past the last message of each queue, by queue id.</summary>
     public Task<long[]> EndsAsync(RocketMQTestBroker node) => Task.WhenAll(
         Enumerable.Range(0, QueuesPerBroker).Select(id => AskAsync(node, () => server.Admin.GetMaxOffsetAsync(node.Address, Topic, id))));
 

@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>Runs one plan with the real client against the real engine.</summary>
 internal sealed class GroupEpisode : IAsyncDisposable
 {
     /// <summary>During an outage a member may be unable to join, and the plan goes on without that.</summary>

@@ -1,11 +1,8 @@
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>The numbers of messages in an episode.</summary>
 /// <param name="Owed">The law covers these.</param>
 /// <param name="ReceivedAndLost">A member received these, and a master lost them afterwards.</param>
 /// <param name="Repeats">Deliveries after the first one.</param>
-/// <param name="ExcusedBeyondEnd">See <see cref="UnknownPositions.OffsetBeyondEnd"/>.</param>
-/// <param name="ExcusedNoOffsets">See <see cref="UnknownPositions.NoOffsets"/>.</param>
 internal readonly record struct GroupCounts(int Owed, int ReceivedAndLost, int Repeats, int ExcusedBeyondEnd, int ExcusedNoOffsets);
 
 /// <summary>How an episode ended. It has passed when it has no problems.</summary>

@@ -23,7 +23,6 @@ internal sealed record GroupPlan
     /// <summary>Null: the engine behaves like no release of Apache.</summary>
     public required string? BehaveLike { get; init; }
 
-    /// <summary>The names of the masters.</summary>
     public required IReadOnlyList<string> Brokers { get; init; }
 
     public required bool HasSlaves { get; init; }
@@ -31,7 +30,6 @@ internal sealed record GroupPlan
     /// <summary>Whether the first message of each queue is deleted, as in any topic that is older than its retention.</summary>
     public required bool IsAged { get; init; }
 
-    /// <summary>Whether the group subscribes to a tag that most messages lack.</summary>
     public required bool HasFilter { get; init; }
 
     /// <summary>A longer interval makes a power cut take a longer tail.</summary>

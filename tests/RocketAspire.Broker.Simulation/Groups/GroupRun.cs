@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>Runs episodes of a consumer group, for tests and from the command line.</summary>
 internal static class GroupRun
 {
     /// <summary>An episode mostly waits.</summary>

@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>The ways in which a master goes away.</summary>
 internal enum OutageKind
 {
     Stop,
@@ -26,7 +25,6 @@ internal abstract record GroupStep
 
     public sealed record BeginOutage(string Broker, OutageKind Kind) : GroupStep;
 
-    /// <param name="Broker">The master that returns.</param>
     /// <param name="Burst">So many messages arrive at once, and take the offsets of lost ones before a member notices the loss.</param>
     public sealed record EndOutage(string Broker, int Burst) : GroupStep;
 }

@@ -32,7 +32,6 @@ internal sealed class Journal
     }
 
     /// <param name="name">Stands before each line; null: the last part of the logger's category.</param>
-    /// <param name="least">The lowest level that is kept.</param>
     public ILoggerFactory LogOf(string? name, LogLevel least) => new NamedLog(this, name, least);
 
     private void AddOnce(string line)

@@ -4,10 +4,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Broker.Simulation.Groups;
 
-/// <summary>One attempt to send a message.</summary>
 /// <param name="Number">The message's body.</param>
-/// <param name="Queue">The queue that the producer chose.</param>
-/// <param name="SentAt">When the attempt began.</param>
 /// <param name="IsSelected">Whether the group's subscription matches the message.</param>
 internal sealed record Entry(int Number, MessageQueue Queue, TimeSpan SentAt, bool IsSelected)
 {
@@ -18,7 +15,6 @@ internal sealed record Entry(int Number, MessageQueue Queue, TimeSpan SentAt, bo
 /// <summary>A message at its offset, as a member received it or as the final log has it.</summary>
 internal sealed record Placed(Entry Entry, long Offset);
 
-/// <summary>All messages that an episode has tried to send.</summary>
 internal sealed class Ledger(Journal journal)
 {
     private readonly ConcurrentDictionary<int, Entry> _entries = new();

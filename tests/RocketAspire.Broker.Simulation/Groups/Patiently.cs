@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Simulation.Groups;
@@ -40,7 +39,6 @@ internal static class Patiently
         }
     }
 
-    /// <summary>Repeats the call until it succeeds.</summary>
     public static Task DoAsync(string what, Func<Task> call) => WaitAsync(what, async () =>
     {
         await call();

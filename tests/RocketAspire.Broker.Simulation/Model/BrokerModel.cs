@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Simulation.Model;
@@ -9,7 +10,6 @@ namespace RocketAspire.Broker.Simulation.Model;
 /// each offset once.
 /// </remarks>
 /// <param name="now">Unix milliseconds of the brokers' clock.</param>
-/// <param name="isDeleted">Whether retention may have deleted a message.</param>
 internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDeleted)
 {
     public const string NoteProperty = "note";
@@ -51,8 +51,6 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
     }
 
     /// <summary>Judges a message that a consumer got.</summary>
-    /// <param name="reader">The consumer's group.</param>
-    /// <param name="record">What it got.</param>
     /// <param name="invisibleUntil">Unix milliseconds until which the answer promises it to this consumer alone.</param>
     /// <returns>Null for a damaged message that can't be told any more.</returns>
     public SentMessage? Delivered(Subscription reader, MessageRecord record, long invisibleUntil)

@@ -1,7 +1,6 @@
 namespace RocketAspire.Broker.Simulation.Model;
 
 /// <summary>Knows which lite topics certainly live, and releases the broker from the messages of the others.</summary>
-/// <param name="expire">Whether lite topics expire at all.</param>
 internal sealed class LiteLifetimes(BrokerModel model, bool expire)
 {
     public const int Minutes = 1;

@@ -1,9 +1,7 @@
 namespace RocketAspire.Broker.Simulation.Model;
 
-/// <summary>The topics and groups of every episode.</summary>
 internal static class Names
 {
-    /// <summary>The most queues of a topic.</summary>
     public const int Queues = 2;
     public const string LiteParent = "chats";
     public const string LiteGroup = "readers";

@@ -10,7 +10,6 @@ internal enum SendKind
     Transactional,
 }
 
-/// <summary>A message that a producer has sent, and what the broker's answers have promised about it.</summary>
 internal sealed class SentMessage(int id, string topic, int queueId, int bodyBytes)
 {
     public const int MinBodyBytes = 8;

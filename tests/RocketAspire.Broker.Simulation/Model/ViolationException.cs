@@ -1,6 +1,5 @@
 namespace RocketAspire.Broker.Simulation.Model;
 
-/// <summary>The promises of a broker that the model checks.</summary>
 internal enum Rule
 {
     /// <summary>An acknowledged message reaches each group.</summary>

@@ -3,7 +3,6 @@ namespace RocketAspire.Broker.Simulation.Plans;
 /// <summary>Leaves out steps of a failing plan for as long as it still fails in the same way.</summary>
 internal static class Shrinker
 {
-    /// <param name="steps">Steps that fail.</param>
     /// <param name="failsAsync">Tries some of them.</param>
     /// <param name="hasTime">False ends the search with the shortest steps so far.</param>
     public static async Task<IReadOnlyList<Step>> ShrinkAsync(

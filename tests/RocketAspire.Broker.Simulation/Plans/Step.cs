@@ -51,7 +51,6 @@ internal enum StepKind
 }
 
 /// <summary>One action of a client, an operator or fate.</summary>
-/// <param name="Kind">What happens.</param>
 /// <param name="Seed">Decides the details, so that a step stays the same when others are left out.</param>
 internal readonly record struct Step(StepKind Kind, int Seed)
 {

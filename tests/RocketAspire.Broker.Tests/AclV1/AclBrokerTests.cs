@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -10,7 +10,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV1;
 
-/// <summary>A broker with ACL on, asked over the wire.</summary>
 public sealed class AclBrokerTests : IAsyncDisposable
 {
     private static readonly AclCredentials Admin = new("rocketmq2", "a secret");
@@ -180,7 +179,7 @@ public sealed class AclBrokerTests : IAsyncDisposable
                 vip,
                 RemotingCommand.CreateRequest(code, fields, new byte[1]),
                 TestBroker.Long,
-                TestContext.Current.CancellationToken
+                Ct
             );
 
         Assert.Equal(ResponseCode.Success, (await AskAsync(RequestCode.SendMessageV2, TestBroker.Header("T").ToExtFieldsV2(), admin)).Code);
@@ -222,7 +221,7 @@ public sealed class AclBrokerTests : IAsyncDisposable
 
     private async Task<TestBroker> StartAsync(Func<BrokerOptions, BrokerOptions>? change = null)
     {
-        await System.IO.File.WriteAllTextAsync(File(), AclRulesTests.Rules, TestContext.Current.CancellationToken);
+        await System.IO.File.WriteAllTextAsync(File(), AclRulesTests.Rules, Ct);
         var port = FreePorts.Next();
         var broker = await TestBroker.StartAsync(options => (change?.Invoke(options) ?? options) with
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

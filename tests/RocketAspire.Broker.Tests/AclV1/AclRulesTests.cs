@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using RocketAspire.Broker.AclV1;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -8,8 +9,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV1;
 
-/// <summary>Who may do what, by rules as Apache's distribution has them.</summary>
-public sealed class AclRulesTests : IDisposable
+public sealed class AclRulesTests : TemporaryFolderCase
 {
     internal const string Rules = """
         globalWhiteRemoteAddresses:
@@ -43,10 +43,6 @@ public sealed class AclRulesTests : IDisposable
     private static readonly IPAddress Stranger = IPAddress.Parse("1.2.3.4");
     private static readonly AclCredentials User = new("RocketMQ", "12345678");
     private static readonly AclCredentials Admin = new("rocketmq2", "a secret");
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_signature_is_the_HMAC_of_the_sorted_values_and_the_body()
@@ -206,7 +202,7 @@ public sealed class AclRulesTests : IDisposable
 
     private AclV1Rules Open()
     {
-        var path = _folder["plain_acl.yml"];
+        var path = Folder["plain_acl.yml"];
         File.WriteAllText(path, Rules);
         return new AclV1Rules([AclV1File.Read(path)!]);
     }

@@ -1,7 +1,8 @@
 using System.Text;
 using RocketAspire.Broker.AclV1;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Protocol.Input;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV1;
@@ -32,7 +33,6 @@ public sealed class AclTextTests
     [Theory]
     [InlineData("utf-8")]
     [InlineData("utf-16")]
-    [InlineData("gbk")]
     public void An_encoding_changes_nothing(string name)
     {
         var encoding = Encoding.GetEncoding(name);
@@ -67,14 +67,13 @@ public sealed class AclTextTests
         Assert.Equal(expected, changed);
     }
 
-    [Fact]
-    public void An_account_in_an_encoding_that_can_not_be_told_is_refused_with_its_line()
+    [Theory]
+    [InlineData("订单服务")]
+    [InlineData("\"a # 订单\"")]
+    public void An_account_that_is_no_UTF8_is_refused_with_its_line(string name)
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllBytes(folder["a.yml"], Encoding.Latin1.GetBytes("accounts:\n  - accessKey: café-service\n    secretKey: 12345678\n"));
-        Assert.Equal(
-            "line 2: has characters in an encoding that can't be told; save the file as UTF-8",
-            Assert.Throws<AclV1Exception>(() => AclV1File.Read(folder["a.yml"])).Message);
+        var content = Encoding.GetEncoding("gbk").GetBytes($"accounts: # 账号\n  - accessKey: {name}\n    secretKey: 12345678\n");
+        Assert.Equal($"line 2: {WrittenText.NotUtf8}", Assert.Throws<AclV1Exception>(() => AclV1Text.Read(content, out _)).Message);
     }
 
     [Theory]

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests.AclV2;
 
-/// <summary>What a request has to be allowed.</summary>
 public sealed class AclV2RequirementsTests
 {
     [Theory]

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.AclV1;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -10,7 +10,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV2;
 
-/// <summary>A broker with ACL 2.0 on, asked over the wire.</summary>
 public sealed class AuthBrokerTests : IAsyncDisposable
 {
     private static readonly AclCredentials Root = new("root", "root's");
@@ -149,7 +148,7 @@ public sealed class AuthBrokerTests : IAsyncDisposable
     [Fact]
     public async Task Accounts_of_ACL_1_become_users_once()
     {
-        await File.WriteAllTextAsync(_folder["plain_acl.yml"], AclRulesTests.Rules, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_folder["plain_acl.yml"], AclRulesTests.Rules, Ct);
         var options = On with { Migrate = new AclOptions(_folder.Path, _folder["plain_acl.yml"], _folder["acl"]) };
         var broker = await StartAsync(options);
         var user = new AclCredentials("RocketMQ", "12345678");
@@ -163,6 +162,16 @@ public sealed class AuthBrokerTests : IAsyncDisposable
         Assert.Equal((0, null), await ChangeAsync(broker, RequestCode.AuthUpdateUser, "username", "RocketMQ", """{"password":"new"}"""));
         await broker.DisposeAsync();
         Assert.Equal("check signature failed.", await RefusedAsync(await StartAsync(options), user, "topicB"));
+    }
+
+    [Fact]
+    public async Task A_migration_without_a_file_does_not_claim_that_clients_are_refused()
+    {
+        var logs = new CollectedLogs();
+        var auth = On with { Migrate = new AclOptions(_folder.Path, _folder["plain_acl.yml"], _folder["acl"]) };
+        await using var broker = await TestBroker.StartAsync(options => options with { Auth = auth }, loggerFactory: logs);
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("a"), [1], Client(Root))).Code);
+        Assert.False(logs.Contains(_folder["plain_acl.yml"]), logs.ToString());
     }
 
     [Fact]

@@ -1,10 +1,9 @@
 using System.Net;
 using RocketAspire.Broker.AclV2;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Broker.Tests.AclV2;
 
-/// <summary>Which policy decides.</summary>
 public sealed class AuthPoliciesTests
 {
     private static readonly IPAddress Remote = IPAddress.Parse("192.168.0.1");

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
@@ -18,7 +19,7 @@ public sealed class BulkDeletionTests
         Assert.Equal(ResponseCode.InvalidParameter, (await broker.InvokeAsync(RequestCode.DeleteTopicInBrokerList, null, [1])).Code);
 
         Task<RemotingCommand> DeleteAsync(params string[] topics) =>
-            broker.InvokeAsync(RequestCode.DeleteTopicInBrokerList, null, new TopicDeletionList(topics).Encode());
+            broker.InvokeAsync(RequestCode.DeleteTopicInBrokerList, null, new TopicList(topics).Encode());
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -8,7 +9,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
-/// <summary>What the broker asks of connected consumers for an admin tool.</summary>
 public sealed class ConsumerCallTests
 {
     private const string Group = "consumers";

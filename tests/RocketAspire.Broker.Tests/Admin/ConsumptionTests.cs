@@ -1,10 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
-/// <summary>What the broker tells admin tools of groups and topics.</summary>
 public sealed class ConsumptionTests
 {
     private static readonly SubscriptionData Orders = new() { Topic = "orders", SubVersion = 1 };

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Clients;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -37,8 +38,8 @@ public sealed class ContradictoryGroupTests
         var groups = new ConsumerGroupTable(TimeProvider.System);
         await using var watch = new GroupWatch(groups, new ManualTimeProvider(), logs.CreateLogger(""));
         // The other ends of these connections stand in for those of a broker's clients: each has a local address of its own.
-        var first = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, TestContext.Current.CancellationToken);
-        var second = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, TestContext.Current.CancellationToken);
+        var first = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, Ct);
+        var second = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, Ct);
         foreach (var connection in (RocketAspire.Remoting.RemotingConnection[])[first, second])
         {
             groups.Register(
@@ -87,7 +88,7 @@ public sealed class ContradictoryGroupTests
         await broker.HeartbeatAsync(broker.Client, "c1", "others", Tags("a"));
         await broker.HeartbeatAsync(broker.NewClient(), "c2", "others", Tags("b"));
 
-        await asked.Task.WaitAsync(TestBroker.Long, TestContext.Current.CancellationToken);
+        await asked.Task.WaitAsync(TestBroker.Long, Ct);
         await Eventually.TrueAsync("the look to end", async () => await broker.TroubleAsync("groupProblem_others") is not null);
 
         Assert.Null(await broker.TroubleAsync(Key));
@@ -100,8 +101,8 @@ public sealed class ContradictoryGroupTests
         var logs = new CollectedLogs();
         var groups = new ConsumerGroupTable(TimeProvider.System);
         await using var watch = new GroupWatch(groups, new ManualTimeProvider(), logs.CreateLogger(""));
-        var connection = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, TestContext.Current.CancellationToken);
-        var other = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, TestContext.Current.CancellationToken);
+        var connection = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, Ct);
+        var other = await broker.NewClient().ConnectAsync(broker.Address, TestBroker.Long, Ct);
         groups.Register(new ConsumerData { GroupName = Group, Subscriptions = [Tags("a")] }, connection, "c1", LanguageCode.Java, 400);
         groups.Register(
             new ConsumerData

@@ -7,7 +7,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
-/// <summary>What <c>mqadmin</c> of 5.x expects from a broker.</summary>
 public sealed class ToolsOfApacheTests
 {
     [Theory]

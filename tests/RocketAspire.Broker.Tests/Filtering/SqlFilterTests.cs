@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;

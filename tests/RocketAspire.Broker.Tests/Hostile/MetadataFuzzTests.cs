@@ -4,6 +4,7 @@ using RocketAspire.Broker.Raft.Metadata;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 

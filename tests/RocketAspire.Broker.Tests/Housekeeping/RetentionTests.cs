@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -7,7 +8,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Tests.Lite;
 
-/// <summary>A message of a lite topic as a consumer has it.</summary>
 internal sealed record LiteMessage(MessageRecord Record, PopReceipt Receipt, int Tries)
 {
     public string Text => TestBroker.Text(Record);

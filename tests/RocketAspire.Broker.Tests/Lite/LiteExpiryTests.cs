@@ -1,10 +1,11 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Lite;
 
-public sealed class LiteExpiryTests
+public sealed class LiteExpiryTests : TemporaryFolderCase
 {
     private readonly ManualTimeProvider _time = new();
 
@@ -27,10 +28,9 @@ public sealed class LiteExpiryTests
     [Fact]
     public async Task Progress_in_an_expired_lite_topic_goes_although_no_client_asks_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await LiteClock.StartAsync(_time, folder)) await ReadOneAsync(broker, "anna");
+        await using (var broker = await LiteClock.StartAsync(_time, Folder)) await ReadOneAsync(broker, "anna");
 
-        await using var again = await LiteClock.StartAsync(_time, folder);
+        await using var again = await LiteClock.StartAsync(_time, Folder);
         Assert.NotEqual(-1, again.ProgressIn("anna"));
         await again.AdvanceAsync(ms: 95_000);
         Assert.Equal(-1, again.ProgressIn("anna"));
@@ -39,10 +39,9 @@ public sealed class LiteExpiryTests
     [Fact]
     public async Task Progress_in_a_topic_goes_when_it_is_deleted_before_any_client_asks_for_it()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await LiteClock.StartAsync(_time, folder)) await ReadOneAsync(broker, "anna");
+        await using (var broker = await LiteClock.StartAsync(_time, Folder)) await ReadOneAsync(broker, "anna");
 
-        await using var again = await LiteClock.StartAsync(_time, folder);
+        await using var again = await LiteClock.StartAsync(_time, Folder);
         var deleted = await again.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = Topic });
         Assert.Equal(ResponseCode.Success, deleted.Code);
         await again.AdvanceAsync(ms: 30_000);
@@ -52,8 +51,7 @@ public sealed class LiteExpiryTests
     [Fact]
     public async Task An_expired_lite_topic_stays_away_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await LiteClock.StartAsync(_time, folder))
+        await using (var broker = await LiteClock.StartAsync(_time, Folder))
         {
             await ReadOneAsync(broker, "anna");
             await broker.AdvanceAsync(ms: 95_000);
@@ -61,7 +59,7 @@ public sealed class LiteExpiryTests
             await SendAsync(broker, "ben", "living");
         }
 
-        await using var again = await LiteClock.StartAsync(_time, folder);
+        await using var again = await LiteClock.StartAsync(_time, Folder);
         var client = new LiteConsumer(again);
         await client.SubscribeAsync("anna", "ben");
         Assert.Equal(["living"], await client.TextsAsync());

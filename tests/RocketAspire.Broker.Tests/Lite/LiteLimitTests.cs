@@ -1,6 +1,6 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 

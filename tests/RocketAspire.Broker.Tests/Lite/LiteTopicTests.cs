@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -146,7 +147,7 @@ public sealed class LiteTopicTests
         var second = new LiteConsumer(broker, "client-2");
         await first.SubscribeAsync("anna");
         await second.SubscribeAsync("anna");
-        Assert.Equal("anna", await lost.Task.WaitAsync(TestBroker.Long, TestContext.Current.CancellationToken));
+        Assert.Equal("anna", await lost.Task.WaitAsync(TestBroker.Long, Ct));
         await SendAsync(broker, "anna", "1");
         Assert.Equal(["1"], await second.TextsAsync());
         Assert.Equal(ResponseCode.PollingTimeout, (await first.PopAsync()).Code);

@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Lite;

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Popping;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using static RocketAspire.Broker.Tests.Popping.PopClient;

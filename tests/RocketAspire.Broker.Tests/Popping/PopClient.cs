@@ -1,6 +1,6 @@
 using System.Globalization;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -27,7 +27,7 @@ internal static class PopClient
     public static readonly long GraceMs = (long)new PopOptions().ReviveGrace.TotalMilliseconds + 1;
 
     public static Task CreateGroupAsync(this TestBroker broker, string group = Group) =>
-        broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, new SubscriptionGroupConfig { GroupName = group }.Encode());
+        broker.PutGroupAsync(new() { GroupName = group });
 
     public static PopMessageRequestHeader PopHeader(
         string topic,
@@ -56,7 +56,6 @@ internal static class PopClient
     /// <summary>Brings back the messages that are invisible for <see cref="Brief"/> or less.</summary>
     public static Task PassInvisibleTimeAsync(this TestBroker broker) => broker.AdvanceAsync(Brief + GraceMs);
 
-    /// <summary>Pops and insists on messages.</summary>
     public static async Task<List<Popped>> PoppedAsync(this TestBroker broker, PopMessageRequestHeader header)
     {
         var response = await broker.PopAsync(header);

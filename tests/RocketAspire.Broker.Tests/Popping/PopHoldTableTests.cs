@@ -32,7 +32,7 @@ public sealed class PopHoldTableTests
         async Task<HeldPop> WakeOneAsync()
         {
             table.Notify("orders", "packing", queueId: 0);
-            return await owner.Woken.Reader.ReadAsync(TestContext.Current.CancellationToken);
+            return await owner.Woken.Reader.ReadAsync(Ct);
         }
     }
 

@@ -1,5 +1,5 @@
 using RocketAspire.Broker.Popping;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 
 namespace RocketAspire.Broker.Tests.Popping;
 

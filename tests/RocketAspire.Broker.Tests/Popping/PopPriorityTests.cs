@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -53,11 +54,7 @@ public sealed class PopPriorityTests
     public async Task A_group_may_treat_all_priorities_alike()
     {
         await using var broker = await StartAsync();
-        await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateSubscriptiongroup,
-            null,
-            new SubscriptionGroupConfig { GroupName = Group, Attributes = new() { ["+" + GroupAttributes.PriorityFactor] = "0" } }.Encode()
-        );
+        await broker.PutGroupAsync(new() { GroupName = Group, Attributes = new() { ["+" + GroupAttributes.PriorityFactor] = "0" } });
         Assert.Equal(0, GroupAttributes.PriorityFactorOf(broker.Node.Tables.Groups.Peek(Group)));
         await FillAsync(broker, each: 25);
         var popped = new List<string>();

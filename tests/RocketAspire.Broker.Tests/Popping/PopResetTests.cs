@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -9,8 +10,6 @@ namespace RocketAspire.Broker.Tests.Popping;
 /// <summary>Which writes of the offset table make a group that pops start again.</summary>
 public sealed class PopResetTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_pop_while_the_broker_writes_the_groups_progress_gets_no_message_twice()
     {

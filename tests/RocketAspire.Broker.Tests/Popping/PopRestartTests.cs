@@ -1,6 +1,6 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
@@ -91,7 +91,7 @@ public sealed class PopRestartTests
     [Theory]
     [InlineData(FlushMode.Sync)]
     [InlineData(FlushMode.Async)]
-    public async Task No_message_is_lost_for_a_group_when_power_goes(FlushMode flush)
+    internal async Task No_message_is_lost_for_a_group_when_power_goes(FlushMode flush)
     {
         for (var seed = 1; seed <= 3; seed++)
         {

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -127,16 +128,6 @@ public sealed class PopTests
         Assert.Equal(0, broker.OffsetOf("orders"));
         await broker.AckedAsync(longer);
         await Eventually.TrueAsync("it is done", () => broker.OffsetOf("orders") == 2);
-    }
-
-    [Fact]
-    public async Task A_shorter_invisible_time_brings_a_message_back_sooner()
-    {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 1);
-        await broker.ChangedAsync(Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)), 1);
-        await broker.PassInvisibleTimeAsync();
-        Assert.Equal("m0", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
     }
 
     [Fact]

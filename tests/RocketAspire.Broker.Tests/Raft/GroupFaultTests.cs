@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using RocketAspire.Broker.Replication;
+using RocketAspire.Client;
 using RocketAspire.Faults;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Raft;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>Groups whose network and disks don't do what they should.</summary>
 public sealed class GroupFaultTests
 {
     private const string All = FaultyNetwork.AllPeers;
@@ -41,7 +40,7 @@ public sealed class GroupFaultTests
     [Theory]
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
-    public async Task A_leader_that_hears_or_is_heard_no_more_is_replaced(PeerDirection direction)
+    internal async Task A_leader_that_hears_or_is_heard_no_more_is_replaced(PeerDirection direction)
     {
         await using var group = await TestGroup.StartAsync();
         var old = await group.LedAsync();

@@ -32,7 +32,7 @@ internal sealed class GroupNode(InProcessNode node, RaftPeer peer, GroupLog log)
     public Task StartAsync(bool forceNewGroup = false)
     {
         (Network, _forcesNewGroup) = (new FaultyNetwork(TestClock.Current), forceNewGroup);
-        return node.StartAsync(TestContext.Current.CancellationToken);
+        return node.StartAsync(Ct);
     }
 
     /// <summary>Moves the store to the disk in memory, and connects the node to its faulty network.</summary>

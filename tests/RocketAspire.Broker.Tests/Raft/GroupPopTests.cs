@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Tests.Popping;
+using RocketAspire.Client;
 using RocketAspire.Faults;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -9,12 +9,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>Popped messages while the lead of a DLedger group moves.</summary>
 public sealed class GroupPopTests
 {
     private const string Topic = "T";
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_follower_hands_out_nothing_and_the_next_leader_knows_who_has_which_message()

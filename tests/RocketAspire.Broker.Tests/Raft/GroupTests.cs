@@ -1,10 +1,10 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Raft;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>Whole brokers as a DLedger group.</summary>
 public sealed class GroupTests
 {
     [Fact]

@@ -9,7 +9,6 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>Transactions whose producer is asked by the leader of a DLedger group.</summary>
 public sealed class GroupTransactionTests
 {
     [Fact]
@@ -30,7 +29,7 @@ public sealed class GroupTransactionTests
             null,
             new HeartbeatData { ClientId = "p1", Producers = ["producers"] }.Encode()
         );
-        Assert.Equal(0, (await client.InvokeAsync(leader.Address, heartbeat, TestBroker.Long, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(0, (await client.InvokeAsync(leader.Address, heartbeat, TestBroker.Long, Ct)).Code);
 
         // Far slower than an answer takes.
         leader.Network.Change(FaultyNetwork.AllPeers, static faults => faults with { DelayMs = 100 });
@@ -43,7 +42,7 @@ public sealed class GroupTransactionTests
             BornTimestamp = MessageClock.OfTest.NowMs,
         };
         var request = RemotingCommand.CreateRequest(RequestCode.SendMessageV2, half.ToExtFieldsV2(), "a"u8.ToArray());
-        Assert.Equal(0, (await client.InvokeAsync(leader.Address, request, TestBroker.Long, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(0, (await client.InvokeAsync(leader.Address, request, TestBroker.Long, Ct)).Code);
         await group.AdvanceAsync(ms: 50);
         await group.TrueAsync("the producer to be asked", () => Task.FromResult(!producer.Found.IsEmpty));
         Assert.All(producer.Found, Assert.True);

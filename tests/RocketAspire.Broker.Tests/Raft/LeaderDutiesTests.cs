@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -9,7 +10,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>What only a leader does, and does no more when it is replaced.</summary>
 public sealed class LeaderDutiesTests
 {
     [Fact]
@@ -191,7 +191,7 @@ public sealed class LeaderDutiesTests
     private static ValueTask<RemotingCommand> LockAsync(RemotingClient holder, GroupNode node, string client)
     {
         var request = RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody(client));
-        return holder.InvokeAsync(node.Address, request, TestBroker.Long, TestContext.Current.CancellationToken);
+        return holder.InvokeAsync(node.Address, request, TestBroker.Long, Ct);
     }
 
     private static byte[] LockBody(string client) => new LockBatchBody("g", client, [new MessageQueue("T", "broker-a", 0)]).Encode();

@@ -2,7 +2,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
-/// <summary>Disks of a group's nodes that change bytes which were committed.</summary>
 public sealed class LogDamageTests
 {
     private const int Messages = 24;

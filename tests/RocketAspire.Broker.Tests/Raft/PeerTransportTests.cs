@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Raft;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -12,8 +13,6 @@ namespace RocketAspire.Broker.Tests.Raft;
 
 public sealed class PeerTransportTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Messages_of_any_size_arrive_whole()
     {

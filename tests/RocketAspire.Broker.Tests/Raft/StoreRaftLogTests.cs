@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Raft;
-using RocketAspire.Protocol.Messages;
+using RocketAspire.Client;
 using RocketAspire.Raft;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -31,7 +31,7 @@ public sealed class StoreRaftLogTests
                 Assert.Equal(raw.Length, store.ReadRaw(at, raw));
                 Assert.Equal(raw, piece.ToArray());
                 at += piece.Length;
-                Assert.True(at == log.End || at % 4096 == 0 || store.ChecksumBefore(at, 1) != 0, $"{at} is no boundary");
+                Assert.True(at == log.End || at % 4096 == 0 || store.StoreTimeBefore(at) != 0, $"{at} is no boundary");
                 Assert.True(piece.Length <= size || store.ReadRecord(at - piece.Length) is not null || at % 4096 == 0);
                 log.Release();
             }

@@ -2,7 +2,8 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Client;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
@@ -37,19 +38,15 @@ internal sealed class TestGroup : IAsyncDisposable
         GroupNode Named(string name) => Nodes!.Single(node => node.Name == name);
     }
 
-    /// <summary>The address of the controller in the name server of a controlled group.</summary>
     public string Controller => _cluster.Topology.Brokers[0].Conf.Get("controllerAddr")!;
 
     public IReadOnlyList<GroupNode> Nodes { get; }
 
-    /// <summary>The nodes that run.</summary>
     public IEnumerable<GroupNode> Running => Nodes.Where(static node => node.Broker is not null);
 
     /// <summary>The one that serves as leader; null when none does, or more than one seems to.</summary>
     public GroupNode? Leader =>
         Running.Where(static node => node.Broker!.Replication.Role == ReplicationRole.Leader).ToList() is [var one] ? one : null;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <summary>Starts all nodes at once, unless told not to.</summary>
     public static async Task<TestGroup> StartAsync(

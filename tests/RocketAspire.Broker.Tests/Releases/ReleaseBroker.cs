@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -11,7 +12,6 @@ namespace RocketAspire.Broker.Tests.Releases;
 internal static class ReleaseBroker
 {
     /// <param name="release">Null leaves the setting out.</param>
-    /// <param name="lines">Further settings.</param>
     public static Task<TestBroker> StartAsync(string? release, params string[] lines) => StartAsync(release, null, null, lines);
 
     public static Task<TestBroker> StartAsync(string? release, CollectedLogs? logs, params string[] lines) =>

@@ -1,4 +1,4 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -6,7 +6,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
-/// <summary>Heartbeats, pulls and offsets on a broker with <c>behaveLike</c>.</summary>
 public sealed class ReleaseConsumerTests
 {
     private const string Group = "consumers";

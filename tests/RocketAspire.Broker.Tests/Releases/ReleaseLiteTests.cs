@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Tests.Lite;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -8,7 +9,6 @@ using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
-/// <summary>Lite topics with <c>behaveLike=5.5</c>, beside the engine's own.</summary>
 public sealed class ReleaseLiteTests
 {
     private static readonly string[] Lmq = ["enableLmq=true", "enableMultiDispatch=true"];
@@ -67,7 +67,7 @@ public sealed class ReleaseLiteTests
     [InlineData(null, LiteStartKind.TailN, 1, "2")]
     [InlineData("5.5", LiteStartKind.TailN, 1, "1 2")]
     [InlineData("5.5", LiteStartKind.Timestamp, long.MaxValue, "1 2")]
-    public async Task On_5_5_the_starts_last_N_and_at_a_time_begin_with_the_first_message(
+    internal async Task On_5_5_the_starts_last_N_and_at_a_time_begin_with_the_first_message(
         string? release, LiteStartKind kind, long value, string texts)
     {
         await using var broker = await StartAsync(release, Lmq);

@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Timers;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -11,7 +12,6 @@ using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
-/// <summary>Pops and timed messages on a broker with <c>behaveLike</c>.</summary>
 public sealed class ReleasePopTests : IDisposable
 {
     private readonly CollectedLogs _logs = new();

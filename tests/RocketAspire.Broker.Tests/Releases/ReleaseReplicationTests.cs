@@ -1,10 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
-/// <summary>Masters and slaves with <c>behaveLike</c>.</summary>
 public sealed class ReleaseReplicationTests
 {
     [Theory]

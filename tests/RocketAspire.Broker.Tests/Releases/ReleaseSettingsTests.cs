@@ -1,9 +1,9 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
-/// <summary>How <c>behaveLike</c> and the other settings of a file go together.</summary>
 public sealed class ReleaseSettingsTests
 {
     [Fact]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 

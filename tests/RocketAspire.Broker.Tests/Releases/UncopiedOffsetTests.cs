@@ -1,6 +1,7 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Tests.Raft;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client;
 using RocketAspire.NameServer;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -12,7 +13,6 @@ using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-/// <summary>Two whole brokers, asked over the wire.</summary>
 public sealed class BrokerPairTests : IAsyncDisposable
 {
     private readonly List<TestBroker> _brokers = [];
@@ -183,11 +183,11 @@ public sealed class BrokerPairTests : IAsyncDisposable
             new NameServerOptions { Listen = [new(IPAddress.Loopback, 0)] },
             NullLoggerFactory.Instance,
             TestClock.Current,
-            TestContext.Current.CancellationToken
+            Ct
         );
         _nameServer = nameServer.Endpoint.ToString();
         var slave = await StartAsync(FlushMode.Sync, BrokerRole.Slave, null);
-        await Task.WhenAny(slave.Node.Registered, Task.Delay(TestBroker.Long, TestContext.Current.CancellationToken));
+        await Task.WhenAny(slave.Node.Registered, Task.Delay(TestBroker.Long, Ct));
         Assert.True(slave.Node.MasterSlave!.WantsMaster);
 
         var master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null);

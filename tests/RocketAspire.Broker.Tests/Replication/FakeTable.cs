@@ -3,7 +3,6 @@ using RocketAspire.Broker.Tables;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-/// <summary>A table that holds one text.</summary>
 internal sealed class FakeTable(string fileName) : IReplicatedTable
 {
     private volatile string _text = "{}";

@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-/// <summary>Real pairs through seeded orders of faults, one after the other.</summary>
 public sealed class FaultOrderTests : PairOfNodes
 {
     /// <summary>Four orders of faults; <c>ROCKETASPIRE_REPLICATION_SEEDS=500</c> tries that many.</summary>

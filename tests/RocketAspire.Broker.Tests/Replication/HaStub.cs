@@ -13,7 +13,7 @@ internal sealed class HaStub(Socket socket) : IDisposable
     public static async Task<HaStub> ConnectAsync(int haPort)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, haPort), TestContext.Current.CancellationToken);
+        await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, haPort), Ct);
         return new(socket);
     }
 
@@ -30,23 +30,23 @@ internal sealed class HaStub(Socket socket) : IDisposable
     {
         var report = new byte[HaWire.ReportSize];
         HaWire.WriteReport(report, offset);
-        await _stream.WriteAsync(report, TestContext.Current.CancellationToken);
+        await _stream.WriteAsync(report, Ct);
     }
 
     public async Task<long> ReadReportAsync()
     {
         var report = new byte[HaWire.ReportSize];
-        await _stream.ReadExactlyAsync(report, TestContext.Current.CancellationToken);
+        await _stream.ReadExactlyAsync(report, Ct);
         return HaWire.ReadReport(report);
     }
 
     public async Task<(long Offset, byte[] Bytes)> ReadTransferAsync()
     {
         var header = new byte[HaWire.TransferHeaderSize];
-        await _stream.ReadExactlyAsync(header, TestContext.Current.CancellationToken);
+        await _stream.ReadExactlyAsync(header, Ct);
         var (offset, size) = HaWire.ReadTransferHeader(header);
         var bytes = new byte[size];
-        await _stream.ReadExactlyAsync(bytes, TestContext.Current.CancellationToken);
+        await _stream.ReadExactlyAsync(bytes, Ct);
         return (offset, bytes);
     }
 
@@ -54,21 +54,20 @@ internal sealed class HaStub(Socket socket) : IDisposable
     {
         var header = new byte[HaWire.TransferHeaderSize];
         HaWire.WriteTransferHeader(header, offset, bytes.Length);
-        await _stream.WriteAsync(header, TestContext.Current.CancellationToken);
-        await _stream.WriteAsync(bytes, TestContext.Current.CancellationToken);
+        await _stream.WriteAsync(header, Ct);
+        await _stream.WriteAsync(bytes, Ct);
     }
 
-    public async Task WriteAsync(ReadOnlyMemory<byte> bytes) => await _stream.WriteAsync(bytes, TestContext.Current.CancellationToken);
+    public async Task WriteAsync(ReadOnlyMemory<byte> bytes) => await _stream.WriteAsync(bytes, Ct);
 
     /// <summary>Nothing more comes from this end.</summary>
     public void Finish() => socket.Shutdown(SocketShutdown.Send);
 
-    /// <summary>True when the other end has closed.</summary>
     public async Task<bool> IsClosedAsync()
     {
         try
         {
-            return await _stream.ReadAsync(new byte[1], TestContext.Current.CancellationToken) == 0;
+            return await _stream.ReadAsync(new byte[1], Ct) == 0;
         }
         catch (IOException)
         {

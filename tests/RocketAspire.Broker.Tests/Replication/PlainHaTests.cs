@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -149,7 +150,7 @@ public sealed class PlainHaTests : IAsyncDisposable
         _parts.Add(slave);
         await slave.StartAsync();
 
-        using (var master = new HaStub(await listener.AcceptAsync(TestContext.Current.CancellationToken)))
+        using (var master = new HaStub(await listener.AcceptAsync(Ct)))
         {
             Assert.Equal(0, await master.ReadReportAsync());
             // Split within a header, within a record, and with a heartbeat between.
@@ -160,7 +161,7 @@ public sealed class PlainHaTests : IAsyncDisposable
         }
 
         // It comes back and begins at a record's boundary, its own end.
-        using var again = new HaStub(await listener.AcceptAsync(TestContext.Current.CancellationToken));
+        using var again = new HaStub(await listener.AcceptAsync(Ct));
         var from = (int)await again.ReadReportAsync();
         Assert.Equal(slave.Store.MaxPhysicalOffset, from);
         await again.SendTransferAsync(from, log.AsMemory(from));
@@ -182,13 +183,13 @@ public sealed class PlainHaTests : IAsyncDisposable
         var slave = new ReplicaNode { Role = ReplicationRole.Slave, MasterPort = port, MasterHaPort = haPort };
         _parts.Add(slave);
         await slave.StartAsync();
-        using (var master = new HaStub(await listener.AcceptAsync(TestContext.Current.CancellationToken)))
+        using (var master = new HaStub(await listener.AcceptAsync(Ct)))
         {
             await master.ReadReportAsync();
             await master.SendTransferAsync(offset, new byte[100]);
             Assert.True(await master.IsClosedAsync());
         }
-        using (var again = new HaStub(await listener.AcceptAsync(TestContext.Current.CancellationToken)))
+        using (var again = new HaStub(await listener.AcceptAsync(Ct)))
         {
             Assert.Equal(0, await again.ReadReportAsync());
             await again.WriteAsync(Convert.FromHexString("00000000000000007FFFFFFF"));
@@ -254,8 +255,8 @@ public sealed class PlainHaTests : IAsyncDisposable
     {
         IRequestProcessor[] table =
         [
-            new Answer(RequestCode.GetAllTopicConfig, "topics of Apache"),
-            new Answer(RequestCode.GetAllConsumerOffset, "offsets of Apache"),
+            Answer(RequestCode.GetAllTopicConfig, "topics of Apache"),
+            Answer(RequestCode.GetAllConsumerOffset, "offsets of Apache"),
         ];
         _parts.Add(
             await RemotingServer.StartAsync(
@@ -263,7 +264,7 @@ public sealed class PlainHaTests : IAsyncDisposable
                 new RequestDispatcher(table, NullLogger.Instance),
                 new RemotingServerOptions { StopGrace = TimeSpan.Zero },
                 NullLoggerFactory.Instance,
-                TestContext.Current.CancellationToken
+                Ct
             )
         );
     }
@@ -273,14 +274,6 @@ public sealed class PlainHaTests : IAsyncDisposable
         foreach (var part in Enumerable.Reverse(_parts)) await part.DisposeAsync();
     }
 
-    private sealed class Answer(int code, string text) : IRequestProcessor
-    {
-        public int Code => code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        ) => new(request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
-    }
+    private static AnsweringProcessor Answer(int code, string text) =>
+        new(code, request => request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
 }

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
@@ -82,7 +83,7 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
             IndexEntries = 400,
             BootId = () => _bootId,
         },
-        _device, TestClock.Current, Logs, TestContext.Current.CancellationToken);
+        _device, TestClock.Current, Logs, Ct);
 
     /// <summary>In order, as by SIGTERM.</summary>
     public async Task StopAsync()
@@ -129,12 +130,11 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
     public async Task<ReplicationAck> SendAsync(string text)
     {
         var result = Append(text);
-        var replicated = Replication.Writes.WaitReplicatedAsync(result, TestContext.Current.CancellationToken);
-        if (SyncFlush) await Store.WaitFlushedAsync(result.EndOffset, TimeSpan.FromSeconds(10), TestContext.Current.CancellationToken);
+        var replicated = Replication.Writes.WaitReplicatedAsync(result, Ct);
+        if (SyncFlush) await Store.WaitFlushedAsync(result.EndOffset, TimeSpan.FromSeconds(10), Ct);
         return await replicated;
     }
 
-    /// <summary>All bytes of the log.</summary>
     public byte[] LogBytes()
     {
         using var bytes = new MemoryStream();
@@ -144,7 +144,6 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
         return bytes.ToArray();
     }
 
-    /// <summary>The bodies of all readable messages of the tests' topic, in order.</summary>
     public List<string> Messages()
     {
         var result = new List<string>();

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -5,7 +6,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-/// <summary>Offsets that consumers commit at a slave.</summary>
 public sealed class ReturnedOffsetTests
 {
     private static readonly string[] Groups = ["ahead", "behind", "beyond", "reset", "recreated"];

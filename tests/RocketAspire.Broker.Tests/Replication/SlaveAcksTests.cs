@@ -117,7 +117,7 @@ public sealed class SlaveAcksTests : IDisposable
 
     public void Dispose() => _acks.Dispose();
 
-    private ValueTask<ReplicationAck> Wait(long endOffset) => _acks.WaitAsync(endOffset, TestContext.Current.CancellationToken);
+    private ValueTask<ReplicationAck> Wait(long endOffset) => _acks.WaitAsync(endOffset, Ct);
 
     private SlaveAcks Create(int acksNeeded) => new(acksNeeded, 1000, TimeSpan.FromSeconds(3), _time);
 }

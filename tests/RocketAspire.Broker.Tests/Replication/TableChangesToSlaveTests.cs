@@ -1,33 +1,29 @@
 using System.Text;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
 public sealed class TableChangesToSlaveTests
 {
-    private const string Offsets = "consumerOffset.json";
-
     [Fact]
-    public async Task One_changed_offset_travels_alone_and_a_slave_of_an_earlier_version_gets_the_whole_table()
+    public async Task One_changed_offset_travels_alone()
     {
         await using var master = await TestBroker.StartAsync();
         for (var i = 0; i < 100; i++) master.Node.Tables.ConsumerOffsets.Commit("readers", "Orders", i, 1);
-        var (current, earlier) = (new ExtFields { { "changes", true } }, new ExtFields());
+        var current = new ExtFields();
         Assert.Equal(4, (await AskAsync(master, current)).Count);
-        Assert.Equal(4, (await AskAsync(master, earlier)).Count);
 
         master.Node.Tables.ConsumerOffsets.Commit("readers", "Orders", 7, 2);
 
         var changes = (await AskAsync(master, current)).Select(static copy => TableDeltaCodec.Decode(copy.Content.Span));
         var entry = Assert.Single(changes.SelectMany(static delta => delta.Entries), static entry => entry.Key.Contains("readers"));
         Assert.Equal(("Orders@readers@7", "2"), (entry.Key, Encoding.ASCII.GetString(entry.Json!)));
-        var whole = Assert.Single(await AskAsync(master, earlier), static copy => copy.Name == Offsets);
-        Assert.Equal(100, ConsumerOffsets.Decode(whole.Content.Span)[("Orders", "readers")].Count);
     }
 
     [Fact]
@@ -48,6 +44,34 @@ public sealed class TableChangesToSlaveTests
             await Eventually.TrueAsync($"equal tables in round {round}", () =>
                 tables.All.Zip(slave.Node.Tables.All).All(static pair => pair.First.ToJson().SequenceEqual(pair.Second.ToJson())));
         }
+    }
+
+    [Fact]
+    public async Task A_slave_whose_log_lags_follows_the_topics_and_takes_progress_only_with_the_log()
+    {
+        var disk = new PowerLossDevice();
+        await using var master = await StartAsync(BrokerRole.AsyncMaster);
+        await using var slave = await StartSlaveAsync(master, disk);
+        var (tables, copies) = (master.Node.Tables, slave.Node.Tables);
+        await Eventually.TrueAsync("an open master", async () => (await master.SendAsync("Orders", "first")).Code == ResponseCode.Success);
+        tables.ConsumerOffsets.Commit("readers", "Orders", 0, 1);
+        await Eventually.TrueAsync("the first offset", () => copies.ConsumerOffsets.Query("readers", "Orders", 0) == 1);
+
+        disk.IsFullFor = static path => path.Contains("commitlog", StringComparison.Ordinal);
+        await master.SentAsync("Orders", "second");
+        tables.ConsumerOffsets.Commit("readers", "Orders", 0, 2);
+        tables.DelayOffsets.Set(1, 1);
+        foreach (var topic in (string[])["Later", "Last"])
+        {
+            tables.Topics.Put(new TopicConfig { TopicName = topic });
+            await Eventually.TrueAsync($"topic {topic}", () => copies.Topics.Find(topic) is not null);
+        }
+
+        Assert.Equal((1, 0), ProgressAtSlave());
+        disk.IsFullFor = null;
+        await Eventually.TrueAsync("the new progress", () => ProgressAtSlave() == (2, 1));
+
+        (long, long) ProgressAtSlave() => (copies.ConsumerOffsets.Query("readers", "Orders", 0), copies.DelayOffsets.Get(1) ?? 0);
     }
 
     [Fact]
@@ -75,7 +99,7 @@ public sealed class TableChangesToSlaveTests
     public async Task A_piece_of_an_unknown_transfer_and_pieces_out_of_order_are_refused()
     {
         await using var master = await TestBroker.StartAsync();
-        var fields = new ExtFields { { "changes", true } };
+        var fields = new ExtFields();
         await AskAsync(master, fields);
         fields.Add("transfer", 1);
         fields.Add("from", 0);
@@ -100,20 +124,22 @@ public sealed class TableChangesToSlaveTests
 
     internal static Task<TestBroker> StartMasterAsync() => StartAsync(BrokerRole.SyncMaster);
 
-    internal static async Task<TestBroker> StartSlaveAsync(TestBroker master)
+    internal static async Task<TestBroker> StartSlaveAsync(TestBroker master, PowerLossDevice? disk = null)
     {
-        var slave = await StartAsync(BrokerRole.Slave);
+        var slave = await StartAsync(BrokerRole.Slave, disk);
         slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
         return slave;
     }
 
-    private static Task<TestBroker> StartAsync(BrokerRole role) => TestBroker.StartAsync(options => options with
-    {
-        ListenPort = FreePorts.Next(),
-        HaListenPort = FreePorts.Next(),
-        Role = role,
-        BrokerId = role == BrokerRole.Slave ? 1 : 0,
-        TotalReplicas = 2,
-        InSyncReplicas = 2,
-    });
+    private static Task<TestBroker> StartAsync(BrokerRole role, PowerLossDevice? disk = null) => TestBroker.StartAsync(
+        options => options with
+        {
+            ListenPort = FreePorts.Next(),
+            HaListenPort = FreePorts.Next(),
+            Role = role,
+            BrokerId = role == BrokerRole.Slave ? 1 : 0,
+            TotalReplicas = 2,
+            InSyncReplicas = 2,
+        },
+        device: disk);
 }

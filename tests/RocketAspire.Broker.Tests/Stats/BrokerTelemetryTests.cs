@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using RocketAspire.Broker.Stats;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -9,7 +10,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Stats;
 
-/// <summary>What a broker's meters and spans tell their listeners.</summary>
 public sealed class BrokerTelemetryTests
 {
     [Fact]

@@ -1,13 +1,12 @@
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Popping;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Stats;
 
-/// <summary>Metrics of what consumer groups have before them.</summary>
 public sealed class ConsumerMetricsTests
 {
     private static long Now => MessageClock.OfTest.NowMs;

@@ -1,12 +1,11 @@
 using RocketAspire.Broker.Clients;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests.Stats;
 
-/// <summary>Metrics of messages that come and go, and of clients.</summary>
 public sealed class MessageMetricsTests
 {
     [Fact]

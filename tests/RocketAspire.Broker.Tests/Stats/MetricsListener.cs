@@ -35,11 +35,9 @@ internal sealed class MetricsListener : IDisposable
     /// <summary>Units by instrument, with its whole name.</summary>
     public IReadOnlyDictionary<string, string> Units => _units;
 
-    /// <summary>What was recorded with these labels so far.</summary>
     public IEnumerable<long> Values(string name, params (string Name, object Value)[] labels) =>
         Heard(0, name, labels).Select(static heard => heard.Value);
 
-    /// <summary>What was counted with these labels so far.</summary>
     public long Sum(string name, params (string Name, object Value)[] labels) => Values(name, labels).Sum();
 
     /// <summary>What a gauge says now with these labels; null when it says nothing.</summary>

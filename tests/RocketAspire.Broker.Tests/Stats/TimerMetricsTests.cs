@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Stats;
 
-/// <summary>Metrics of timed messages.</summary>
 public sealed class TimerMetricsTests
 {
     private static long Now => MessageClock.OfTest.NowMs;

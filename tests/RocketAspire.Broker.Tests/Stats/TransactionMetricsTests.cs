@@ -1,12 +1,11 @@
 using RocketAspire.Broker.Tests.Transactions;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Stats;
 
-/// <summary>Metrics of half messages and their ends.</summary>
 public sealed class TransactionMetricsTests
 {
     private static long Now => MessageClock.OfTest.NowMs;

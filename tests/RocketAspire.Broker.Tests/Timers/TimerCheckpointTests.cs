@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Timers;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -76,7 +77,7 @@ public sealed class TimerCheckpointTests
             await File.WriteAllBytesAsync(
                 Path.Combine(config, "timercheck"),
                 new TimerCheckpoint(Now / 1000 * 1000, 2).ToBytes(),
-                TestContext.Current.CancellationToken
+                Ct
             );
         }
 
@@ -96,7 +97,7 @@ public sealed class TimerCheckpointTests
             new FileSystemDevice(),
             MessageClock.OfTest,
             NullLoggerFactory.Instance,
-            TestContext.Current.CancellationToken
+            Ct
         );
         foreach (var record in records) Assert.True(store.Append(record).IsOk);
         store.WaitForDispatch();

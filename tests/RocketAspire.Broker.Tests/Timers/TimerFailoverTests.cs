@@ -2,6 +2,7 @@ using System.Text;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Raft;
 using RocketAspire.Broker.Tests.Replication;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -11,7 +12,6 @@ using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Timers;
 
-/// <summary>Timed messages survive the failure of the broker that stored them.</summary>
 public sealed class TimerFailoverTests
 {
     private static long Now => MessageClock.OfTest.NowMs;

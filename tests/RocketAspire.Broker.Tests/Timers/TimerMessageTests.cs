@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Timers;

@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Load;
 
 namespace RocketAspire.Chaos.Check;
 
-/// <summary>What consumers read against the answers and against what is there in the end.</summary>
 internal static class ConsumerCheck
 {
     public static IEnumerable<Violation> Check(History history, Dictionary<MessageTag, SendAttempt> sends)

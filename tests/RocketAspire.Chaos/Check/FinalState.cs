@@ -38,7 +38,6 @@ internal sealed class FinalState(ProcessCluster cluster, RocketMQConnection conn
         }
     }
 
-    /// <summary>All nodes' logs; the nodes are stopped.</summary>
     public IReadOnlyList<IReplicaLog> Logs(string group) =>
         [.. cluster.BrokersOf(group).Select(static b => new FileReplicaLog(b.Name, Path.Combine(b.Store, "commitlog")))];
 

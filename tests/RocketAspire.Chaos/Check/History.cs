@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Load;
 
 namespace RocketAspire.Chaos.Check;
 
-/// <summary>A message as a queue shows it in the end.</summary>
 /// <param name="QueueOffset">In messages.</param>
 /// <param name="PhysicalOffset">In bytes of the log.</param>
 /// <param name="Tag">Null when the body isn't one of this run, or isn't as it was sent.</param>
@@ -19,7 +18,6 @@ internal sealed record ConsumerView(
     string Group, QueueName Queue, IReadOnlyDictionary<long, MessageTag> Seen, IReadOnlyList<string> Conflicts,
     IReadOnlyList<string> Damaged);
 
-/// <summary>The logs of one broker group's nodes after a clean stop.</summary>
 /// <param name="Group">The <c>brokerName</c>.</param>
 /// <param name="CommonEnd">Up to this byte all of them must hold the same: their ends before the stop.</param>
 /// <param name="Replicas">One a node; the first is the master's or the last leader's.</param>
@@ -38,7 +36,6 @@ internal sealed record History
 
     public required IReadOnlyList<ConsumerView> Consumers { get; init; }
 
-    /// <summary>What each queue shows in the end, from each node.</summary>
     public required IReadOnlyList<QueueView> Views { get; init; }
 
     public required IReadOnlyList<GroupLogs> Logs { get; init; }

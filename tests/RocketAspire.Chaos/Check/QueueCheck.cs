@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Load;
 
 namespace RocketAspire.Chaos.Check;
 
-/// <summary>The queues of one node against the answers.</summary>
 internal static class QueueCheck
 {
     public static IEnumerable<Violation> Check(History history, IReadOnlyList<QueueView> views, Dictionary<MessageTag, SendAttempt> sends)

@@ -7,7 +7,6 @@ namespace RocketAspire.Chaos.Check;
 /// <summary>One node's commit log, at rest.</summary>
 internal interface IReplicaLog
 {
-    /// <summary>The node's name.</summary>
     string Node { get; }
 
     /// <summary>First bytes of its files, ascending.</summary>
@@ -16,7 +15,6 @@ internal interface IReplicaLog
     byte[] ReadFile(long start);
 }
 
-/// <summary>The files in a store's <c>commitlog</c> folder.</summary>
 internal sealed class FileReplicaLog(string node, string folder) : IReplicaLog
 {
     public string Node => node;
@@ -31,13 +29,10 @@ internal sealed class FileReplicaLog(string node, string folder) : IReplicaLog
 /// <summary>A record of the run's topic in a log.</summary>
 internal readonly record struct LoggedMessage(QueueName Queue, StoredMessage Message);
 
-/// <summary>What walking over a log's records found.</summary>
-/// <param name="Start">First byte.</param>
 /// <param name="End">Where the last whole record ends.</param>
 /// <param name="Problem">Null when nothing but zeros follows.</param>
 internal sealed record LogWalk(long Start, long End, string? Problem);
 
-/// <summary>Walks over a log's records.</summary>
 internal static class LogWalker
 {
     /// <param name="group">Its <c>brokerName</c>.</param>

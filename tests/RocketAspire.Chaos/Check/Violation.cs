@@ -5,7 +5,6 @@ internal enum ViolationKind
     /// <summary>An acknowledged message is nowhere.</summary>
     Lost,
 
-    /// <summary>A message is elsewhere than its answer said.</summary>
     Misplaced,
 
     /// <summary>A body that no producer sent.</summary>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Chaos.Cluster;
 
@@ -14,7 +14,6 @@ internal static class ChaosTopology
     public static ImmutableArray<string> Names { get; } = ["2m-2s-sync", "2m-2s-async", "dledger", "dledger-5", "controller"];
 
     /// <param name="topology">One of <see cref="Names"/>.</param>
-    /// <param name="seed">Determines the sizes of files.</param>
     public static ClusterPlan Plan(string topology, int seed)
     {
         var random = new Random(seed);

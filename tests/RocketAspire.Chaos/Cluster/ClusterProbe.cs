@@ -71,7 +71,6 @@ internal sealed class ClusterProbe(ProcessCluster cluster, RocketMQConnection co
     }
 }
 
-/// <summary>Waiting with a limit.</summary>
 internal static class Wait
 {
     /// <summary>False after the limit, or when told to stop. A condition that can't be asked for doesn't hold.</summary>

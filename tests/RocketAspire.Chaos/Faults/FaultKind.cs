@@ -38,13 +38,10 @@ internal enum FaultKind
     /// <summary>SIGTERM to every broker.</summary>
     FullStop,
 
-    /// <summary>SIGKILL to the name server whose controller leads.</summary>
     KillController,
 
-    /// <summary>SIGSTOP to the name server whose controller leads.</summary>
     PauseController,
 
-    /// <summary>SIGTERM to the name server whose controller leads.</summary>
     RestartController,
 
     /// <summary>SIGKILL, and its store is gone.</summary>
@@ -86,7 +83,6 @@ internal enum FaultKind
     /// <summary>A node's connections to its group break, and new ones are refused.</summary>
     Refuse,
 
-    /// <summary>What a node sends to its group comes later.</summary>
     Delay,
 
     /// <summary>Pieces of what a node sends to its group are missing.</summary>
@@ -95,10 +91,8 @@ internal enum FaultKind
     /// <summary>Pieces of what a node sends to its group come twice.</summary>
     Duplicate,
 
-    /// <summary>Each flush of a node's disk takes longer.</summary>
     SlowDisk,
 
-    /// <summary>A node's disk takes no more bytes.</summary>
     FullDisk,
 
     /// <summary>A node's disk fails to flush; its operator starts the node anew.</summary>
@@ -111,12 +105,10 @@ internal enum FaultKind
     ElectMaster,
 }
 
-/// <summary>Which faults there are for a topology, and by which names.</summary>
 internal static class FaultKinds
 {
     public static ImmutableArray<FaultKind> All { get; } = [.. Enum.GetValues<FaultKind>()];
 
-    /// <summary>Those that make sense for the topology.</summary>
     public static IReadOnlyList<FaultKind> For(string topology) =>
         [.. All.Where(kind => kind switch
         {
@@ -132,6 +124,5 @@ internal static class FaultKinds
             kind.ToString().Select(static (c, i) => char.IsUpper(c) ? (i > 0 ? "-" : "") + char.ToLowerInvariant(c) : c.ToString())
         );
 
-    /// <summary>Null when there is none of that name.</summary>
     public static FaultKind? Find(string name) => All.Cast<FaultKind?>().FirstOrDefault(kind => NameOf(kind!.Value) == name);
 }

@@ -52,7 +52,6 @@ internal sealed class Garbage(ProcessCluster cluster, Timeline timeline)
         }
     }
 
-    /// <param name="bytes">What is sent.</param>
     /// <param name="ending">0: closed at once; 1: closed hard; 2: left open for a moment.</param>
     private static async Task SendAsync(IPEndPoint to, byte[] bytes, int ending)
     {

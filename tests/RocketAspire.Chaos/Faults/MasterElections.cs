@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Cluster;
 using RocketAspire.Chaos.Report;
 using RocketAspire.Client;
 using RocketAspire.Local;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport.Load;
 using RocketAspire.TestSupport.Processes;
 

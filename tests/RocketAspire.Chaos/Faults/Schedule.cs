@@ -5,7 +5,6 @@ namespace RocketAspire.Chaos.Faults;
 
 /// <summary>One fault: its time, kind and duration, and numbers that select the nodes and details when it is injected.</summary>
 /// <param name="At">Since the load began.</param>
-/// <param name="Kind">What.</param>
 /// <param name="Hold">Until it is taken back.</param>
 /// <param name="Group">Modulo the number of groups: which.</param>
 /// <param name="Choice">Seed of everything else about it.</param>
@@ -26,7 +25,6 @@ internal static class Schedule
 
     /// <param name="seed">The same seed, seconds and kinds make the same schedule.</param>
     /// <param name="length">Of the run's load.</param>
-    /// <param name="kinds">What may happen.</param>
     public static ImmutableArray<FaultEvent> Create(int seed, TimeSpan length, IReadOnlyList<FaultKind> kinds)
     {
         var random = new Random(seed);

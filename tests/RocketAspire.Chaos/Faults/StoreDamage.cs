@@ -1,11 +1,9 @@
 namespace RocketAspire.Chaos.Faults;
 
-/// <summary>Damages the files of a node that is down.</summary>
 internal static class StoreDamage
 {
     private const int TailBytes = 16 * 1024;
 
-    /// <summary>Takes the store away.</summary>
     public static void Wipe(string store)
     {
         if (Directory.Exists(store)) Directory.Delete(store, recursive: true);
@@ -26,9 +24,6 @@ internal static class StoreDamage
         return $"{Path.GetFileName(file)} has lost its last {less} bytes";
     }
 
-    /// <summary>Turns a bit of the log's last bytes round.</summary>
-    /// <param name="store">The store's folder.</param>
-    /// <param name="random">Chooses the bit.</param>
     /// <param name="place">The file, as a path in the store, and the byte.</param>
     public static string? FlipTail(string store, Random random, out (string File, long At) place)
     {
@@ -39,8 +34,6 @@ internal static class StoreDamage
     }
 
     /// <summary>Turns a bit anywhere in the log round, but not in its last bytes.</summary>
-    /// <param name="store">The store's folder.</param>
-    /// <param name="random">Chooses the bit.</param>
     /// <param name="place">The file, as a path in the store, and the byte.</param>
     public static string? FlipMiddle(string store, Random random, out (string File, long At) place)
     {
@@ -78,7 +71,6 @@ internal static class StoreDamage
         }
     }
 
-    /// <summary>Turns bits of one of these files round.</summary>
     public static string? FlipAny(IReadOnlyList<string> files, Random random)
     {
         var written = files.Where(static f => File.Exists(f) && LastNonZero(f) >= 0).Order(StringComparer.Ordinal).ToList();

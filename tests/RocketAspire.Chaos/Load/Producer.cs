@@ -1,11 +1,9 @@
 using RocketAspire.Chaos.Cluster;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Chaos.Load;
 
-/// <summary>What all producers and consumers of a run share.</summary>
 internal sealed record LoadContext(int Seed, RocketMQConnection Connection, Routes Routes, SendLog Sends, Func<TimeSpan> Now);
 
 /// <summary>
@@ -14,8 +12,6 @@ internal sealed record LoadContext(int Seed, RocketMQConnection Connection, Rout
 /// <remarks>
 /// One producer of each group sends to any node, so that followers and former leaders get messages that they must refuse.
 /// </remarks>
-/// <param name="context">What is shared.</param>
-/// <param name="id">The producer's number.</param>
 /// <param name="group">The <c>brokerName</c> that it sends to.</param>
 /// <param name="interval">From one message to the next, when answers come in time.</param>
 /// <param name="hold">While it is taken nothing is sent.</param>
@@ -102,9 +98,9 @@ internal sealed class Producer(
 
     private static int CodeOf(SendStatus status) => status switch
     {
-        SendStatus.FlushDiskTimeout => Protocol.Remoting.ResponseCode.FlushDiskTimeout,
-        SendStatus.SlaveNotAvailable => Protocol.Remoting.ResponseCode.SlaveNotAvailable,
-        SendStatus.FlushSlaveTimeout => Protocol.Remoting.ResponseCode.FlushSlaveTimeout,
-        _ => Protocol.Remoting.ResponseCode.Success,
+        SendStatus.FlushDiskTimeout => ResponseCode.FlushDiskTimeout,
+        SendStatus.SlaveNotAvailable => ResponseCode.SlaveNotAvailable,
+        SendStatus.FlushSlaveTimeout => ResponseCode.FlushSlaveTimeout,
+        _ => ResponseCode.Success,
     };
 }

@@ -1,6 +1,5 @@
 using RocketAspire.Chaos.Cluster;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport.Load;
 
 namespace RocketAspire.Chaos.Load;

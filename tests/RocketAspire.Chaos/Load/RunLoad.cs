@@ -2,7 +2,6 @@ using RocketAspire.Chaos.Cluster;
 
 namespace RocketAspire.Chaos.Load;
 
-/// <summary>All producers and consumers of a run.</summary>
 internal sealed class RunLoad : IAsyncDisposable
 {
     private const int ProducersPerGroup = 3;
@@ -17,7 +16,6 @@ internal sealed class RunLoad : IAsyncDisposable
     private readonly List<Task> _consuming = [];
     private readonly Dictionary<string, GroupHold> _holds = new(StringComparer.Ordinal);
 
-    /// <param name="context">What is shared.</param>
     /// <param name="groups">Each group with its nodes' own addresses.</param>
     /// <param name="messagesPerSecond">Of all groups together.</param>
     public RunLoad(LoadContext context, IReadOnlyDictionary<string, IReadOnlyList<string>> groups, int messagesPerSecond)

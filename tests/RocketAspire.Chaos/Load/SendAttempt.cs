@@ -1,8 +1,7 @@
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 
 namespace RocketAspire.Chaos.Load;
 
-/// <summary>A queue of the run's topic.</summary>
 internal readonly record struct QueueName(string Group, int Id)
 {
     public override string ToString() => $"{Group}/{Id}";

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace RocketAspire.Chaos.Load;
 
-/// <summary>Every message that was sent, with its answer.</summary>
 internal sealed class SendLog
 {
     private readonly ConcurrentQueue<SendAttempt> _sends = new();
@@ -10,7 +9,6 @@ internal sealed class SendLog
 
     public IReadOnlyList<SendAttempt> All => [.. _sends];
 
-    /// <summary>How many were acknowledged by a group.</summary>
     public int AcknowledgedBy(string group) => _acknowledged.GetValueOrDefault(group);
 
     public void Add(SendAttempt send)

@@ -4,7 +4,6 @@ using RocketAspire.Chaos.Load;
 
 namespace RocketAspire.Chaos.Report;
 
-/// <summary>What a run was and what was wrong with it.</summary>
 internal sealed record RunResult(int Seed, string Topology, IReadOnlyList<Violation> Violations, RunStatistics Statistics);
 
 /// <summary>A stretch without an acknowledged message.</summary>
@@ -17,7 +16,6 @@ internal sealed record Gap(string Where, TimeSpan From, TimeSpan To, string Bega
     public TimeSpan Length => To - From;
 }
 
-/// <summary>Counts and gaps of a run's sends.</summary>
 internal sealed record RunStatistics(
     IReadOnlyDictionary<SendOutcome, int> Outcomes,
     IReadOnlyDictionary<int, int> Codes,
@@ -55,7 +53,6 @@ internal sealed record RunStatistics(
     }
 }
 
-/// <summary>Writes a run's result for people.</summary>
 internal static class RunReport
 {
     private const int MostGaps = 12;

@@ -26,7 +26,7 @@ public abstract class HandlerContract(bool isOrdered, bool pops, bool hasBatches
         await shop.StartAsync(Add, static (received, token) =>
             received is Paid ? Task.Delay(Eventually.LongestHold, token) : throw new InvalidOperationException("no stock"));
         await shop.SendAsync(new Paid(1), new Cancelled(2));
-        await shop.Producer.SendAsync("Refunds", "{"u8.ToArray(), TestContext.Current.CancellationToken);
+        await shop.Producer.SendAsync("Refunds", "{"u8.ToArray(), Ct);
         var reasons = (await shop.DeadLettersAsync(3)).ToDictionary(static dead => dead.Tag ?? "", static dead => dead.DeadLetterReason);
         Assert.Equal("TimeoutException: the handler exceeded the ConsumeTimeout of 00:00:02", reasons["paid"]);
         Assert.Equal("InvalidOperationException: no stock", reasons["cancelled"]);

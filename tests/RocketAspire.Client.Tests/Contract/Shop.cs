@@ -28,8 +28,6 @@ internal sealed class Shop(EmbeddedCluster cluster, RocketMQProducer producer) :
     /// <summary>The events whose work has succeeded, in this order.</summary>
     public ConcurrentQueue<ShopEvent> Done { get; } = [];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static async Task<Shop> OpenAsync(string brokerSettings = "")
     {
         var cluster = await EmbeddedCluster.StartWithAsync(brokerSettings);

@@ -7,11 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-/// <summary>What an application's client does, checks and reports from its start on.</summary>
 public sealed class ApplicationStartTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -24,7 +24,7 @@ public sealed class BaggageTests
         {
             var properties = new Dictionary<string, string> { ["baggage"] = $"broken, tenant = t{number};more" };
             await shop.Producer.SendAsync(
-                shop.Producer.CreateMessage(new Paid(number)) with { Properties = properties }, TestContext.Current.CancellationToken);
+                shop.Producer.CreateMessage(new Paid(number)) with { Properties = properties }, Ct);
         }
 
         await shop.DoneAsync(new Paid(1), new Paid(2));

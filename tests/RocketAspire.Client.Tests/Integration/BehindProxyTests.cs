@@ -7,8 +7,6 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>An application that reaches its brokers only through the remoting port of a proxy.</summary>
 public sealed class BehindProxyTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Sends_avoid_a_stopped_broker_behind_the_proxy_and_the_health_check_names_it()
     {

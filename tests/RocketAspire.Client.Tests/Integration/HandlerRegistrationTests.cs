@@ -7,11 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-/// <summary>Consumers of one topic and handlers of batches in an application.</summary>
 public sealed class HandlerRegistrationTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task One_line_subscribes_to_tags_of_a_topic_and_to_nothing_else()
     {
@@ -107,7 +104,7 @@ public sealed class HandlerRegistrationTests
             IReadOnlyList<int> payloads, IReadOnlyList<RocketMQReceivedMessage> messages, CancellationToken cancellationToken)
         {
             Assert.Equal(payloads, messages.Select(static message => message.Read<int>()));
-            if (payloads.Contains(0) && messages[0].ReconsumeTimes == 0) return new(ConsumeResult.RetryAfter(1));
+            if (payloads.Contains(0) && messages[0].ReconsumeTimes == 0) return new(ConsumeResult.RetryAtLevel(1));
             foreach (var message in messages) seen.Enqueue(message);
             return new(ConsumeResult.Success);
         }

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.ServiceDefaults;
 using RocketAspire.TestSupport;
 
@@ -13,8 +12,6 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>The client as an application's services: settings, handlers that run with the application, health.</summary>
 public sealed class IntegrationTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Named_settings_win_over_common_ones_and_the_connection_string_and_code_over_both()
     {

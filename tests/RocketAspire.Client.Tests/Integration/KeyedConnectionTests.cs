@@ -37,7 +37,7 @@ public sealed class KeyedConnectionTests
         const string Text = "NameServers=a:9876;UseTls=true;TlsTrustAny=true";
         await using var connection = RocketMQConnection.Create(Text);
         Assert.All([Read(Text).Tls(null), new RocketMQProducerOptions { NameServers = Text, Group = "shop" }.Tls, connection.Options.Tls],
-            static tls => Assert.Same(Remoting.Tls.TlsClient.TrustingAll, tls));
+            static tls => Assert.Same(TlsClient.TrustingAll, tls));
         Assert.Equal("roots.pem", Read("NameServers=a:9876;UseTls=true;TlsTrustCertPath=roots.pem").TlsTrustCertPath);
         Assert.Throws<FormatException>(static () => NameServerList.Parse(Text));
     }

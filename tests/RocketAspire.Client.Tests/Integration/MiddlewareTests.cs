@@ -34,7 +34,7 @@ public sealed class MiddlewareTests
     {
         await using var shop = await Shop.OpenAsync();
         var (first, second) = (shop.Producer.CreateMessage(new Paid(1)), shop.Producer.CreateMessage(new Paid(2)));
-        await shop.Producer.SendBatchAsync([first, first with { Body = "{"u8.ToArray() }, second], TestContext.Current.CancellationToken);
+        await shop.Producer.SendBatchAsync([first, first with { Body = "{"u8.ToArray() }, second], Ct);
         await shop.StartAsync(static builder => builder.AddRocketMQBatchConsumer<Handler<Paid>, Paid>("rocketmq", "shop", static consumer =>
             consumer.Use(static async (context, next, token) =>
             {

@@ -11,8 +11,6 @@ namespace RocketAspire.Client.Tests.Integration;
 
 public sealed class ReadinessTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_producer_is_ready_only_while_it_reaches_a_broker_also_before_its_first_send()
     {

@@ -41,8 +41,8 @@ public sealed class SchemaTests
     public async Task Right_and_wrong_settings_are_told_apart(string client, int problems)
     {
         var schema = await JsonSchema.FromJsonAsync(
-            await File.ReadAllTextAsync(SchemaPath, TestContext.Current.CancellationToken),
-            TestContext.Current.CancellationToken
+            await File.ReadAllTextAsync(SchemaPath, Ct),
+            Ct
         );
         var found = schema.Validate("{\"Aspire\":{\"RocketMQ\":{\"Client\":" + client + "}}}");
         Assert.Equal(problems > 0, found.Count > 0);

@@ -12,8 +12,6 @@ public sealed class SecondCallTests
 {
     private const string First = "AddRocketMQConsumer<Handler<Paid>, Paid>(\"rocketmq\") for Orders:paid";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Producers_of_one_cluster_merge_and_keep_the_checker_and_all_interceptors()
     {

@@ -9,8 +9,6 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>Applications that register services without a host's builder, with payloads, and what their clients share.</summary>
 public sealed class ServiceCollectionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_service_collection_gets_producer_and_handlers_of_payloads_that_share_their_connections()
     {

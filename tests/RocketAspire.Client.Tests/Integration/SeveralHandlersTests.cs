@@ -7,11 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-/// <summary>How the handlers of an application become members of their groups.</summary>
 public sealed class SeveralHandlersTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -11,8 +11,6 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>Attributes of OpenTelemetry's conventions for messaging, and what samplers see of them.</summary>
 public sealed class SpanAttributeTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Samplers_see_the_attributes_of_sends_and_deliveries()
     {

@@ -12,8 +12,6 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>What sends and deliveries tell of themselves: spans, metrics, and RocketMQ's own message trace.</summary>
 public sealed class TelemetryTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_messages_way_from_producer_through_broker_to_consumer_is_one_trace()
     {

@@ -31,8 +31,6 @@ internal sealed class TestApplication : IAsyncDisposable
 
     public RocketMQProducer Producer => Services.GetRequiredService<RocketMQProducer>();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public void AddConsumer(string group, string topic, string? sql = null) => Builder.AddRocketMQConsumer<Handler>("rocketmq", settings =>
     {
         (settings.Group, settings.ConsumeFromWhere) = (group, ConsumeFromWhere.FirstOffset);

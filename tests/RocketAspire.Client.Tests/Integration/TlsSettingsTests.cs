@@ -13,8 +13,6 @@ namespace RocketAspire.Client.Tests.Integration;
 
 public sealed class TlsSettingsTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task The_client_presents_its_certificate_and_refuses_a_wrong_name_by_default()
     {

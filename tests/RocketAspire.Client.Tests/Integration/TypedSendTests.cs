@@ -5,13 +5,10 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-/// <summary>Sends of an application's objects.</summary>
 public sealed class TypedSendTests
 {
     private static readonly JsonPayloadSerializer SnakeCase =
         new(new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower });
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(null, """{"orderNumber":7}""")]

@@ -20,8 +20,6 @@ public sealed class CombinedSendChecksTests : IAsyncLifetime
     private ScriptedCluster _cluster = null!;
     private Func<Send, ValueTask<(int Code, string? Remark)>> _answer = static _ => new((ResponseCode.Success, null));
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");

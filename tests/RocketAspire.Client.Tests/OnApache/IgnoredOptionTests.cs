@@ -7,8 +7,6 @@ public sealed class IgnoredOptionTests
 {
     private static readonly RocketMQMessage Message = new("T", "x"u8.ToArray());
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("behaveLike=4.9", "DeliverAfter", "use DelayLevel")]
     [InlineData("behaveLike=4.9", "DeliverAt", "use DelayLevel")]

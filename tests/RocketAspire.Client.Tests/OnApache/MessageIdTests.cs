@@ -6,8 +6,6 @@ namespace RocketAspire.Client.Tests.OnApache;
 /// <summary>Apache's brokers append the properties of a batch to each of its messages.</summary>
 public sealed class MessageIdTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("4.9")]
     [InlineData("5.3")]

@@ -10,8 +10,6 @@ namespace RocketAspire.Client.Tests.OnApache;
 /// </summary>
 public sealed class RefusedQuestionTests
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

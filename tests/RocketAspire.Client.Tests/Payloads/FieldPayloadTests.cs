@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Text;
 using System.Text.Json;
 using static RocketAspire.Client.Tests.Payloads.FieldPayloads;
 
@@ -118,6 +117,4 @@ public sealed class FieldPayloadTests
         RoundTrip(payload, expected);
         Assert.Equal(expected, JsonSerializer.Serialize(payload, Web));
     }
-
-    private static string Text(RocketMQMessage message) => Encoding.UTF8.GetString(message.Body.Span);
 }

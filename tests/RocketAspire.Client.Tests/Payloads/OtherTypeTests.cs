@@ -73,8 +73,6 @@ public sealed partial class OtherTypeTests
     private static void Accepts<T>(string body, T expected) =>
         Assert.All(Serializers, serializer => Assert.Equal(expected, serializer.Deserialize<T>(Encoding.UTF8.GetBytes(body))));
 
-    private static string Text(RocketMQMessage message) => Encoding.UTF8.GetString(message.Body.Span);
-
     private readonly record struct Point(int X);
 
     private readonly record struct Labelled(int Number, string Label);

@@ -3,7 +3,6 @@ using System.Text;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 
@@ -29,7 +28,7 @@ public sealed class ApacheGroupTests
         var ofParent = await groups.GetProgressAsync("lite1", "Chats", Ct);
 
         var row = KeyValuePair.Create(
-            new Protocol.Bodies.MessageQueue("Chats", "broker-a", -1), new ConsumeOffset(133, 133 - backlog, oldestAt));
+            new MessageQueue("Chats", "broker-a", -1), new ConsumeOffset(133, 133 - backlog, oldestAt));
         Assert.All([ofAll, ofGroup.Queues, ofParent.Queues], rows => Assert.Equal(row, Assert.Single(rows)));
     }
 

@@ -6,7 +6,6 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 
-/// <summary>Acknowledgements that are ready together share a request.</summary>
 public sealed class BatchedAcknowledgementTests
 {
     private const int Messages = 640;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 

@@ -8,7 +8,6 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 
-/// <summary>The start, health and telemetry of applications that pop.</summary>
 public sealed class PopApplicationTests
 {
     [Theory]

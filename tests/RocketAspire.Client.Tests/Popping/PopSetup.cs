@@ -3,13 +3,10 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Popping;
 
-/// <summary>Short forms for the tests of consumers and receivers that pop.</summary>
 internal static class PopSetup
 {
     /// <summary>An invisible time that no test outlasts: a message that comes again was given back.</summary>
     public static readonly TimeSpan Long = TimeSpan.FromHours(1);
-
-    public static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public static RocketMQConsumerOptions Popping(this EmbeddedCluster cluster, string topic) =>
         cluster.Consumer(topic) with { Pop = true, InvisibleTime = Long };

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Popping.PopSetup;
 

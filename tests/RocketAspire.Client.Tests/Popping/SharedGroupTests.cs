@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Client.Tests.Scripted;
 
@@ -20,7 +19,7 @@ internal sealed class BrokerContent(int queues)
     private readonly Dictionary<(string Topic, int Id), StoredQueue> _queues = [];
     private readonly Dictionary<(string Group, string Topic, int Id), long> _offsets = [];
     private readonly Dictionary<string, HashSet<string>> _members = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<(string Group, WireQueue Queue), string> _locks = [];
+    private readonly ConcurrentDictionary<(string Group, MessageQueue Queue), string> _locks = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ScriptedPops? _pops;
 
@@ -279,7 +278,6 @@ internal sealed class BrokerContent(int queues)
     }
 }
 
-/// <summary>A queue of <see cref="BrokerContent"/>.</summary>
 internal sealed class StoredQueue
 {
     /// <summary>By offset, those before <see cref="Begin"/> too.</summary>

@@ -42,7 +42,6 @@ internal sealed class ScriptedBroker : IAsyncDisposable
     /// <summary>May answer in the broker's place, before or after the work is done; null: it does its work.</summary>
     public Func<RemotingConnection, RemotingCommand, Work, ValueTask<RemotingCommand?>>? Script { get; set; }
 
-    /// <summary>What came, in order.</summary>
     public ConcurrentQueue<RemotingCommand> Requests { get; } = [];
 
     /// <summary>Connections on which that client has sent a heartbeat.</summary>

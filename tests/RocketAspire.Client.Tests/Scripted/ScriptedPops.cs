@@ -5,7 +5,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Scripted;
 
-/// <summary>A message that a pop has handed out.</summary>
 /// <param name="PopTime">Identifies the receipt that counts.</param>
 /// <param name="VisibleAt">Unix milliseconds.</param>
 /// <param name="Times">How often pops have handed it out.</param>

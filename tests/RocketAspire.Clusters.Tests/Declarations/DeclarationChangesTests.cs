@@ -1,7 +1,7 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -25,7 +25,7 @@ public sealed class DeclarationChangesTests
 
         await DeclarationChanges.ApplyAsync(
             stubs.Connect(nameServer), BrokerAbilities.OfEngine, new(null, [new("billing")], null), static _ => { },
-            TestContext.Current.CancellationToken);
+            Ct);
 
         Assert.Contains("billing", stored, StringComparison.Ordinal);
 

@@ -1,8 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Doctor;
@@ -197,7 +196,7 @@ public sealed class CheckTests
     [InlineData("0.70", "70", false, DoctorSeverity.Fail)]
     [InlineData("0.85", "98", false, DoctorSeverity.Fail)]
     [InlineData("0.85", "98", true, DoctorSeverity.Warn)]
-    public void A_disk_alarms_from_85_percent_on_and_fails_where_its_broker_deletes_early(
+    internal void A_disk_alarms_from_85_percent_on_and_fails_where_its_broker_deletes_early(
         string used, string limit, bool isEngine, DoctorSeverity? wanted)
     {
         var runtime = new Dictionary<string, string> { ["commitLogDiskRatio"] = used };
@@ -247,7 +246,7 @@ public sealed class CheckTests
     [InlineData(3600, 0, DoctorSeverity.Fail, "the clock of broker-a is 3600 s ahead of this machine's")]
     [InlineData(1.5, -1.5, DoctorSeverity.Warn, "the clock of broker-a is 3 s ahead of broker-b's")]
     [InlineData(1, -0.9, DoctorSeverity.Ok, "4 clocks of brokers and this machine's agree")]
-    public void Clocks_are_compared_with_ours_and_with_one_another(double a, double b, DoctorSeverity severity, string message)
+    internal void Clocks_are_compared_with_ours_and_with_one_another(double a, double b, DoctorSeverity severity, string message)
     {
         var facts = SoundFacts
             .Of()
@@ -298,7 +297,7 @@ public sealed class CheckTests
     [Theory]
     [InlineData(true, DoctorSeverity.Ok)]
     [InlineData(false, DoctorSeverity.Warn)]
-    public void The_warning_of_5_5_0_ends_only_when_the_copies_are_repaired_too(bool areRepaired, DoctorSeverity expected)
+    internal void The_warning_of_5_5_0_ends_only_when_the_copies_are_repaired_too(bool areRepaired, DoctorSeverity expected)
     {
         var facts = SoundFacts.Of("dledger").Running("5.5.0").Reporting(report => report with
         {

@@ -6,12 +6,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Clusters.Tests.Doctor;
 
 /// <summary>How the doctor learns of clocks, memory and stores.</summary>
-public sealed class FactCollectionTests : IDisposable
+public sealed class FactCollectionTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public void A_brokers_time_is_its_start_and_how_long_it_runs()
     {
@@ -43,7 +39,7 @@ public sealed class FactCollectionTests : IDisposable
     public void The_tightest_limit_of_a_control_group_and_of_those_above_counts()
     {
         Write("proc/meminfo", "MemTotal:       16384 kB\nMemFree: 1 kB\n");
-        var memory = new MachineMemory(_folder.Path);
+        var memory = new MachineMemory(Folder.Path);
         Assert.Equal((16L << 20, null), (memory.Total(), memory.Limit()));
         Write("proc/self/cgroup", "0::/a/b\n");
         Write("sys/fs/cgroup/a/b/memory.max", "max\n");
@@ -60,7 +56,7 @@ public sealed class FactCollectionTests : IDisposable
         Write("proc/meminfo", "MemTotal:       16384 kB\n");
         Write("proc/self/cgroup", "5:cpu,cpuacct:/x\n4:memory:/\n");
         Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
-        var memory = new MachineMemory(_folder.Path);
+        var memory = new MachineMemory(Folder.Path);
         Assert.Null(memory.Limit());
         Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1048576\n");
         Assert.Equal(1L << 20, memory.Limit());
@@ -69,18 +65,18 @@ public sealed class FactCollectionTests : IDisposable
     [Fact]
     public void A_store_is_tried_by_writing_and_nothing_is_left_there()
     {
-        var store = StoreProbe.Look(_folder.Path);
+        var store = StoreProbe.Look(Folder.Path);
         Assert.Null(store.WriteProblem);
         Assert.InRange(store.FreeBytes, 1, store.TotalBytes);
-        Assert.Empty(Directory.GetFiles(_folder.Path));
-        Assert.Equal("there is no such folder", StoreProbe.Look(_folder["none"]).WriteProblem);
-        var above = StoreProbe.LookWhereItWouldBe(_folder["none/at/all"]);
-        Assert.Equal((_folder.Path, null), (above.Path, above.WriteProblem));
+        Assert.Empty(Directory.GetFiles(Folder.Path));
+        Assert.Equal("there is no such folder", StoreProbe.Look(Folder["none"]).WriteProblem);
+        var above = StoreProbe.LookWhereItWouldBe(Folder["none/at/all"]);
+        Assert.Equal((Folder.Path, null), (above.Path, above.WriteProblem));
     }
 
     private void Write(string name, string text)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_folder[name])!);
-        File.WriteAllText(_folder[name], text);
+        Directory.CreateDirectory(Path.GetDirectoryName(Folder[name])!);
+        File.WriteAllText(Folder[name], text);
     }
 }

@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Doctor;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Clusters.Tests.Doctor;

@@ -1,6 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 

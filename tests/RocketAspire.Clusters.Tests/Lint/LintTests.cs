@@ -1,6 +1,6 @@
-using RocketAspire.Hosting.Lint;
+using RocketAspire.Clusters.Lint;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 
@@ -245,6 +245,25 @@ public sealed class LintTests
                 .Check([("namesrv.conf", PropertiesFile.Parse("listenPort=9876\nbrokerName=a\nkvConfigPaht=/x"))])
                 .Select(r => r.ToString())
         );
+
+    [Theory]
+    [InlineData("""innerClientAuthenticationCredentials={"accessKey":"keeper","secretKey":"first"}""", null)]
+    [InlineData("""innerClientAuthenticationCredentials={"accessKey":"other","secretKey":"second"}""", null)]
+    [InlineData("""innerClientAuthenticationCredentials={"accessKey":"keeper","secretKey":"second"}""", "another password")]
+    [InlineData("""innerClientAuthenticationCredentials={"username":"keeper","password":"second"}""", "must be JSON, {\"accessKey\"")]
+    [InlineData("""initAuthenticationUser={"accessKey":"keeper","secretKey":"second"}""", "must be JSON, {\"username\"")]
+    [InlineData("aclEnable=true", "where only the users of authenticationEnabled count")]
+    public void The_users_of_a_broker_are_checked_without_showing_a_password(string line, string? expected)
+    {
+        const string FirstUser = """initAuthenticationUser={"username":"keeper","password":"first"}""";
+        var text = $"brokerName=a\nauthenticationEnabled=true\nauthenticationMetadataProvider=store\n{FirstUser}\n{line}";
+
+        var remarks = string.Join('\n', RocketMQLint.Check([("broker.conf", PropertiesFile.Parse(text))]));
+
+        if (expected is null) Assert.Empty(remarks);
+        else Assert.Contains(expected, remarks, StringComparison.Ordinal);
+        Assert.DoesNotContain("second", remarks, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_command_tells_by_its_exit_code_what_it_found()

@@ -1,5 +1,5 @@
 using System.Text;
-using RocketAspire.Hosting.Lint;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Lint;

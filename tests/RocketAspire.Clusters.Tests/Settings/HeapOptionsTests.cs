@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Clusters.Tests.Settings;
 

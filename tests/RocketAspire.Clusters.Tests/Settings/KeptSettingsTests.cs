@@ -1,19 +1,16 @@
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Clusters.Tests.Settings;
 
 /// <summary>What a start does to the settings file in a kept data folder.</summary>
-public sealed class KeptSettingsTests : IDisposable
+public sealed class KeptSettingsTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
     private readonly List<string> _reported = [];
 
-    private string Conf => Path.Combine(_folder["data"], "broker-a", "broker.conf");
-
-    public void Dispose() => _folder.Dispose();
+    private string Conf => Path.Combine(Folder["data"], "broker-a", "broker.conf");
 
     [Fact]
     public void A_change_stays_while_ports_move_and_a_setting_leaves_the_plan()
@@ -117,9 +114,9 @@ public sealed class KeptSettingsTests : IDisposable
         void Run(string topology)
         {
             _reported.Clear();
-            var placement = new LocalPlacement("127.0.0.1", 0, _folder["data"]);
+            var placement = new LocalPlacement("127.0.0.1", 0, Folder["data"]);
             var planned = TopologyPlanner.Place(ClusterPlan.Named(topology, "c") ?? own, placement, out _)!;
-            DataFolder.Write(planned, _folder["data"], _reported.Add);
+            DataFolder.Write(planned, Folder["data"], _reported.Add);
         }
     }
 
@@ -135,8 +132,8 @@ public sealed class KeptSettingsTests : IDisposable
         {
             Settings = [.. settings.Select(Pair).Select(static pair => new BrokerSetting(null, pair.Key, pair.Value))],
         };
-        var planned = TopologyPlanner.Place(plan, new LocalPlacement("127.0.0.1", portOffset, _folder["data"]), out _)!;
-        var inForce = DataFolder.Write(planned, _folder["data"], _reported.Add).Brokers[0].Conf;
+        var planned = TopologyPlanner.Place(plan, new LocalPlacement("127.0.0.1", portOffset, Folder["data"]), out _)!;
+        var inForce = DataFolder.Write(planned, Folder["data"], _reported.Add).Brokers[0].Conf;
         Assert.Equal(inForce.Write(), File.ReadAllText(Conf));
         return inForce;
     }

@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 

@@ -1,7 +1,6 @@
+using RocketAspire.Clusters.Lint;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
 

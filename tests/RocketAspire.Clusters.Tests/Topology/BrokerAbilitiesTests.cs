@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;

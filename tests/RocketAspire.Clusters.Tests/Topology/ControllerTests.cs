@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Tests.Topology;
@@ -96,7 +95,7 @@ public sealed class ControllerTests
             problems
         );
         plan = plan with { Groups = [new ControllerGroup("broker-a", 2)] };
-        Assert.Equal(["controller group broker-a: 2 nodes asked for; allowed are 3, 5 and 7"], plan.Problems());
+        Assert.Equal(["controller group broker-a: 2 nodes asked for; allowed are 3, 5 and 7"], plan.Problems(runsApache: false));
     }
 
     private static ClusterTopology Place(ClusterPlan plan, Placement placement)

@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Clusters.Tests.Topology;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Clusters.Tests.Topology;
 

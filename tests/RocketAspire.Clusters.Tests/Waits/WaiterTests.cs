@@ -11,7 +11,7 @@ public sealed class WaiterTests
         var waiter = Create(TimeSpan.Zero, isDebugged: () => looks < 5);
 
         var failure = await Assert.ThrowsAsync<TimeoutException>(() => waiter.UntilAsync(
-            "order 7", _ => Task.FromResult<string?>($"look {++looks}"), static () => [], null, TestContext.Current.CancellationToken));
+            "order 7", _ => Task.FromResult<string?>($"look {++looks}"), static () => [], null, Ct));
 
         Assert.Equal("Waited 0 s for order 7: look 5. Logs.", failure.Message);
     }

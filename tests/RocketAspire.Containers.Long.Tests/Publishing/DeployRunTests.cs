@@ -22,8 +22,6 @@ public sealed class DeployRunTests : IAsyncDisposable
     private readonly TemporaryFolder _homes = new();
     private int _deployments;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Deployments_start_and_change_a_cluster_that_returns_without_its_folder()
     {

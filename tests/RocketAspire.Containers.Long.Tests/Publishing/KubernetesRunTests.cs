@@ -19,8 +19,6 @@ public sealed class KubernetesRunTests : IAsyncDisposable
     private readonly List<string> _played = [];
     private readonly List<object> _objects = [];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Services_send_and_receive_on_declared_topics_while_a_pod_is_killed()
     {

@@ -22,8 +22,6 @@ internal static class PublishedShop
     /// <summary>An image of Apache RocketMQ with its release as the tag; null: ours.</summary>
     public static string? ApacheImage => Environment.GetEnvironmentVariable("ROCKETASPIRE_TEST_IMAGE");
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static void Publish(string folder, params string[] args)
     {
         // With accounts, that release gets no proxy.

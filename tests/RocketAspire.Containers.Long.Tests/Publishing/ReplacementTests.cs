@@ -100,16 +100,16 @@ public sealed partial class ReplacementTests : IAsyncDisposable
         {
             var folder = Directory.CreateDirectory(_hosts["by-hand/" + host]).FullName;
             await File.WriteAllTextAsync($"{folder}/namesrv.conf", $"kvConfigPath={_hosts[host]}/old/kvConfig.json\n",
-                TestContext.Current.CancellationToken);
+                Ct);
             await StartAsync(host, $"namesrv-{reference.IndexOf(source) + 1}", "mqnamesrv", $"{folder}/namesrv.conf");
             foreach (var file in Directory.GetFiles(source))
             {
                 var text = reference.Zip(_hosts.Addresses).Aggregate(
-                    await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken),
+                    await File.ReadAllTextAsync(file, Ct),
                     static (all, pair) => all.Replace(Path.GetFileName(pair.First), pair.Second, StringComparison.Ordinal));
                 var copy = Path.Combine(folder, Path.GetFileName(file));
                 await File.WriteAllTextAsync(copy, text.Replace("/data/rocketmq", _hosts[host] + "/old"),
-                    TestContext.Current.CancellationToken);
+                    Ct);
                 await StartAsync(host, Path.GetFileNameWithoutExtension(file), "mqbroker", copy);
             }
         }

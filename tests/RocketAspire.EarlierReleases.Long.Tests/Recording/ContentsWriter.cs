@@ -2,12 +2,10 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.EarlierReleases.Tests.Stores;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.EarlierReleases.Long.Tests.Recording;
 

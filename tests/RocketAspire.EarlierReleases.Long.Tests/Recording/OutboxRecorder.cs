@@ -16,7 +16,7 @@ public sealed class OutboxRecorder
         using var folder = new TemporaryFolder();
         using (var shop = Shop(folder.Path))
         {
-            var (db, ct) = (Context(shop), TestContext.Current.CancellationToken);
+            var (db, ct) = (Context(shop), Ct);
             await db.Database.EnsureCreatedAsync(ct);
             db.Publish(new RocketMQMessage(Contents.Orders, Encoding.UTF8.GetBytes(Text)) { Tag = "paid" });
             await db.SaveChangesAsync(ct);

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.EarlierReleases.Long.Tests.Recording;
 

@@ -13,10 +13,10 @@ internal sealed class RetryContentsWriter(ClusterNodes cluster, IReadOnlyList<Br
     private static readonly TimeSpan AfterRecording = TimeSpan.FromMinutes(2);
 
     // Delay levels, see Contents.Settings. A consumer stops within the ten seconds.
-    private static readonly ConsumeResult OneSecond = ConsumeResult.RetryAfter(1);
-    private static readonly ConsumeResult TwoMinutes = ConsumeResult.RetryAfter(3);
-    private static readonly ConsumeResult Decades = ConsumeResult.RetryAfter(4);
-    private static readonly ConsumeResult TenSeconds = ConsumeResult.RetryAfter(5);
+    private static readonly ConsumeResult OneSecond = ConsumeResult.RetryAtLevel(1);
+    private static readonly ConsumeResult TwoMinutes = ConsumeResult.RetryAtLevel(3);
+    private static readonly ConsumeResult Decades = ConsumeResult.RetryAtLevel(4);
+    private static readonly ConsumeResult TenSeconds = ConsumeResult.RetryAtLevel(5);
 
     /// <summary>The messages in their order, with the handler's result for each delivery.</summary>
     private static readonly OrderedDictionary<string, ConsumeResult[]> Results = new(StringComparer.Ordinal)

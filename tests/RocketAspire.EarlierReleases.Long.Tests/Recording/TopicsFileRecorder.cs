@@ -12,7 +12,7 @@ public sealed class TopicsFileRecorder
     public async Task Record_topics_files()
     {
         Releases.RequireBuildInCheckout();
-        var (release, ct) = (Releases.Recorded, TestContext.Current.CancellationToken);
+        var (release, ct) = (Releases.Recorded, Ct);
         using var folder = new TemporaryFolder();
         await PublishedShop.PublishAsync("compose", folder["out"], PublishedShop.Secrets);
         File.Copy(folder[$"out/{PublishedShop.Cluster}/topics.yml"], PathOf(release, "published.yml"), overwrite: true);

@@ -41,7 +41,7 @@ public sealed class PublishedFolderTests : IDisposable
         await PublishedShop.PublishAsync("hosts", _output.Path, "--hosts", "10.0.0.4,10.0.0.3,10.0.0.2,10.0.0.1");
 
         Assert.Contains("10.0.0.4",
-            await File.ReadAllTextAsync(Path.Combine(Folder, "rocketmq-record.yml"), TestContext.Current.CancellationToken));
+            await File.ReadAllTextAsync(Path.Combine(Folder, "rocketmq-record.yml"), Ct));
         AssertKeeps(released);
     }
 
@@ -72,7 +72,7 @@ public sealed class PublishedFolderTests : IDisposable
     public async Task The_comparison_notices_what_a_cluster_depends_on(string kind, string file, string old, string changed, bool isNoticed)
     {
         var released = await ExtractAsync(Releases.Third, kind);
-        var (path, ct) = (Path.Combine(Folder, file), TestContext.Current.CancellationToken);
+        var (path, ct) = (Path.Combine(Folder, file), Ct);
         var text = await File.ReadAllTextAsync(path, ct);
         Assert.Contains(old, text, StringComparison.Ordinal);
 

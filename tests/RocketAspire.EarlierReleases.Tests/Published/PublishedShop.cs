@@ -41,7 +41,7 @@ internal static class PublishedShop
         builder.AddExecutable("warehouse", "warehouse", ".").WithReference(parcels).WithReference(senders);
 
         await using var app = builder.Build();
-        await app.RunAsync(TestContext.Current.CancellationToken);
+        await app.RunAsync(Ct);
         Assert.True(errors.First is null, errors.First);
     }
 

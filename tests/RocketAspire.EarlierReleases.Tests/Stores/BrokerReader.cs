@@ -10,8 +10,6 @@ internal sealed class BrokerReader(RocketMQConnection connection, BrokerEndpoint
 {
     public string Group => broker.BrokerName;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>A queue's messages from the first one on.</summary>
     public async Task<List<StoredRecord>> PullAsync(string topic, int queue = 0)
     {

@@ -1,6 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Remoting;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EarlierReleases.Tests.Stores;

@@ -35,7 +35,7 @@ public sealed partial class ConsoleDataTests : IDisposable
         var history = new RateHistory();
         using var keeper = new HistoryKeeper(options, history, TimeProvider.System, NullLogger<HistoryKeeper>.Instance);
 
-        keeper.SwitchTo(await File.ReadAllTextAsync(_folder["cluster.txt"], TestContext.Current.CancellationToken));
+        keeper.SwitchTo(await File.ReadAllTextAsync(_folder["cluster.txt"], Ct));
 
         Assert.Equal(["broker-a"], history.Names(SeriesPrefix.In));
         Assert.Contains(history.Get(SeriesPrefix.In + "broker-a", HistorySpan.Day), static point => point.Value > 0);
@@ -121,7 +121,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     {
         var options = await ExtractAsync(release);
         // The console forgets a session 12 hours after its end, so the end moves to the present.
-        var (path, ct) = (_folder["data/ended-sessions"], TestContext.Current.CancellationToken);
+        var (path, ct) = (_folder["data/ended-sessions"], Ct);
         var text = UnixMilliseconds().Replace(await File.ReadAllTextAsync(path, ct), $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}");
         await File.WriteAllTextAsync(path, text, ct);
 
@@ -162,7 +162,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     private async Task<ConsoleOptions> ExtractAsync(string release)
     {
         await ReleasedStore.ExtractAsync(release, "console", _folder.Path);
-        var cluster = await File.ReadAllTextAsync(_folder["cluster.txt"], TestContext.Current.CancellationToken);
+        var cluster = await File.ReadAllTextAsync(_folder["cluster.txt"], Ct);
         var switches = new ConfigurationBuilder().AddCommandLine(["--namesrv", cluster.Split(' ')[^1], "--data", _folder["data"]]);
         return ConsoleOptions.Read(switches.Build(), out var problem) ?? throw new InvalidOperationException(problem);
     }

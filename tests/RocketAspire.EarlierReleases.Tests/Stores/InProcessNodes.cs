@@ -23,5 +23,5 @@ internal sealed class InProcessNodes(string topology, string folder, IEnumerable
 
     protected override Task StartNodesAsync() =>
         (_running ??= new(new(Topology, Folder), new() { Device = static _ => new UnsyncedDevice() }))
-            .StartNodesAsync(TestContext.Current.CancellationToken);
+            .StartNodesAsync(Ct);
 }

@@ -7,25 +7,21 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.EarlierReleases.Tests.Stores;
 
 /// <summary>Today's outbox and inbox use a SQLite database that the release created, without a migration.</summary>
-public sealed class OutboxDatabaseTests : IDisposable
+public sealed class OutboxDatabaseTests : TemporaryFolderCase
 {
     internal const string Name = "outbox";
     internal const string Text = "saved by the release";
 
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> OldestAndNewest => [Releases.Fourth, Releases.All[^1]];
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
     [MemberData(nameof(OldestAndNewest))]
     public async Task The_tables_need_no_migration(string release)
     {
-        await ReleasedStore.ExtractAsync(release, Name, _folder["released"]);
-        Directory.CreateDirectory(_folder["today"]);
-        using var released = Shop(_folder["released"]);
-        using var today = Shop(_folder["today"]);
+        await ReleasedStore.ExtractAsync(release, Name, Folder["released"]);
+        Directory.CreateDirectory(Folder["today"]);
+        using var released = Shop(Folder["released"]);
+        using var today = Shop(Folder["today"]);
         await Context(today).Database.EnsureCreatedAsync(Ct);
 
         var schema = await SchemaAsync(released);
@@ -38,11 +34,11 @@ public sealed class OutboxDatabaseTests : IDisposable
     [MemberData(nameof(OldestAndNewest))]
     public async Task The_relay_sends_the_message_that_the_release_saved(string release)
     {
-        await ReleasedStore.ExtractAsync(release, Name, _folder["released"]);
-        await using var cluster = new InProcessNodes("single", _folder["cluster"], Contents.Settings);
+        await ReleasedStore.ExtractAsync(release, Name, Folder["released"]);
+        await using var cluster = new InProcessNodes("single", Folder["cluster"], Contents.Settings);
         await cluster.StartAsync();
         var master = new BrokerReader(cluster.Connection, Assert.Single(await cluster.MastersAsync()));
-        using var shop = Shop(_folder["released"], cluster.Topology.NameServerList);
+        using var shop = Shop(Folder["released"], cluster.Topology.NameServerList);
 
         await shop.StartAsync(Ct);
         await Eventually.TrueAsync("the outbox is empty", async () => await WaitingAsync(shop) == 0);
@@ -53,8 +49,6 @@ public sealed class OutboxDatabaseTests : IDisposable
         Assert.Equal([Text], records.Select(static record => record.Text).Distinct());
         Assert.Contains("paid", Encoding.UTF8.GetString(Convert.FromHexString(records[0].Hex)), StringComparison.Ordinal);
     }
-
-    public void Dispose() => _folder.Dispose();
 
     /// <param name="nameServers">Only a host that starts connects to them.</param>
     internal static IHost Shop(string folder, string? nameServers = null)

@@ -4,7 +4,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.EarlierReleases.Tests.Stores;
 
@@ -16,8 +15,6 @@ public abstract class StoreTests(ReleasedStore store)
     private protected ClusterNodes Cluster => store.Cluster;
 
     private protected RocketMQProducerOptions Producer => new() { NameServers = Cluster.Topology.NameServerList, Group = Contents.Payers };
-
-    private protected static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Every_message_is_served_byte_for_byte()

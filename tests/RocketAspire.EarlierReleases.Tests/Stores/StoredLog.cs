@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.EarlierReleases.Tests.Stores;

@@ -20,12 +20,8 @@ internal sealed class CrashRun(PostgreSqlServer server)
     // Twice the lease of the shop's relays.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(4);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    /// <summary>The number of orders that commit.</summary>
     public required int Orders { get; init; }
 
-    /// <summary>How often each fault occurs.</summary>
     public required int Rounds { get; init; }
 
     /// <summary>The pause of each of the twelve customers between two orders.</summary>

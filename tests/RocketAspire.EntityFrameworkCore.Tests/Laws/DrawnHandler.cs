@@ -5,7 +5,6 @@ using RocketAspire.EntityFrameworkCore.Tests.Support;
 
 namespace RocketAspire.EntityFrameworkCore.Tests.Laws;
 
-/// <summary>Counts the failures of each message's handler.</summary>
 public sealed class DrawnFailures : ConcurrentDictionary<int, int>;
 
 /// <summary>Makes a parcel, an order and a message in ways that the message's id draws, and fails up to twice at a drawn step.</summary>

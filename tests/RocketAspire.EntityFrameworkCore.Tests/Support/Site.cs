@@ -27,7 +27,7 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
 
     /// <summary>The server's waits count real time, in which a busy test's clock moves little.</summary>
     public static Task<RocketMQTestServer> StartServerAsync(RocketMQTestServerOptions? options = null) => RocketMQTestServer.StartAsync(
-        (options ?? new()) with { WaitTimeout = Eventually.LongestHold }, TestContext.Current.CancellationToken);
+        (options ?? new()) with { WaitTimeout = Eventually.LongestHold }, Ct);
 
     /// <summary>A context from outside of the service.</summary>
     public ShopDb Open() => new(OptionsOf<ShopDb>());
@@ -72,7 +72,7 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
         configure(builder);
         var host = builder.Build();
         _hosts.Add(host);
-        await host.StartAsync(TestContext.Current.CancellationToken);
+        await host.StartAsync(Ct);
         return host;
     }
 
@@ -82,7 +82,7 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
     /// <summary>Returns the ids in the messages of a topic, in the order of their queues.</summary>
     public async Task<List<int>> IdsAsync(string topic = "Orders", string? key = null) =>
     [
-        .. (await rocketmq.GetMessagesAsync(topic, TestContext.Current.CancellationToken))
+        .. (await rocketmq.GetMessagesAsync(topic, Ct))
             .Where(message => key is null || message.ShardingKey == key).OrderBy(static message => message.QueueOffset)
             .Select(static message => message.Read<OrderPlaced>().Id),
     ];

@@ -6,8 +6,6 @@ namespace RocketAspire.EntityFrameworkCore.Tests.Support;
 /// <summary>The base of tests for rules that don't depend on the database.</summary>
 public abstract class SqliteSite : IAsyncLifetime
 {
-    protected static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private protected TemporaryFolder Folder { get; } = new();
 
     private protected Site Site { get; private set; } = null!;

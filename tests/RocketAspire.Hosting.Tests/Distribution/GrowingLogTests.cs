@@ -3,7 +3,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-/// <summary>Reads the lines of a file that another process writes and rolls over.</summary>
 public sealed class GrowingLogTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-/// <summary>What the scripts of a distribution are given for their JVM.</summary>
 public sealed class JvmOptionsTests
 {
     private static readonly ApacheRelease Four = new(4, 9, 8);

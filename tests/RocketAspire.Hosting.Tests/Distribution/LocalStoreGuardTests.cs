@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;

@@ -4,7 +4,6 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-/// <summary>Which RocketMQ a folder holds, and which Java runs it.</summary>
 public sealed class RocketMQHomeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

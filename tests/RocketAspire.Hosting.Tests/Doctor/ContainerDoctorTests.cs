@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.TestSupport;
 

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.TestSupport;
 

@@ -37,7 +37,7 @@ public sealed class BrokerReadingTests : IAsyncDisposable
     private async Task<BrokerReading> ServeAsync(int listedQueues)
     {
         var topics = """{"topicConfigTable":{"Orders":{"topicName":"Orders","readQueueNums":2,"writeQueueNums":2}}}"""u8.ToArray();
-        var queues = Enumerable.Range(0, listedQueues).Select(static id => new Protocol.Bodies.MessageQueue(Topic, "broker-a", id));
+        var queues = Enumerable.Range(0, listedQueues).Select(static id => new MessageQueue(Topic, "broker-a", id));
         var stats = new TopicStatsTable([.. queues.Select(static queue => KeyValuePair.Create(queue, new TopicOffset(0, 0, 0)))]);
         var address = await _stubs.ServeAsync(
             (RequestCode.GetAllTopicConfig, request => request.CreateResponse(ResponseCode.Success, body: topics)),

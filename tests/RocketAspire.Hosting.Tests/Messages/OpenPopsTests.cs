@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Messages;
 

@@ -65,6 +65,29 @@ internal sealed class FakeKubernetes : TimeProvider, IDisposable
         return base.CreateTimer(callback, state, TimeSpan.Zero, period);
     }
 
+    public async Task InstallAsync(string? release)
+    {
+        UseHelm("shop", release);
+        await Deployment.DeploysAsync();
+        Add("shop", $$"""
+            kind: Deployment
+            metadata:
+              name: shop-deployment
+              labels: {app.kubernetes.io/managed-by: Helm, app.kubernetes.io/component: shop}
+              annotations: {meta.helm.sh/release-name: {{release ?? "production"}} }
+            spec: {replicas: 1}
+            """);
+    }
+
+    public void UseHelm(string space, string? release, string file = "own.conf") => Deployment.Environment = () =>
+    {
+        var environment = new PublicHelm.KubernetesEnvironmentResource { KubeConfigPath = file };
+        environment.Annotations.Add(new PublicHelm.KubernetesNamespaceAnnotation(ReferenceExpression.Create($"{space}")));
+        if (release is not null)
+            environment.Annotations.Add(new PublicHelm.HelmReleaseNameAnnotation(ReferenceExpression.Create($"{release}")));
+        return environment;
+    };
+
     public void Dispose() => Deployment.Dispose();
 
     public void Add(string space, string yaml) => Put(space, Parse(yaml));

@@ -14,7 +14,7 @@ public sealed class HelmDeployTests : IDisposable
     [Fact]
     public async Task Each_call_has_the_kubeconfig_and_the_namespace_of_the_services_is_admitted()
     {
-        Use("shop", null);
+        _kubernetes.UseHelm("shop", null);
         await Deployment.DeploysAsync();
         Assert.All(Deployment.Calls[..^1], static call => Assert.StartsWith("kubectl --kubeconfig own.conf ", call));
         Assert.Contains("kubectl --kubeconfig own.conf label --overwrite namespace shop rocketmq-client/rocketmq=true", Deployment.Calls);
@@ -25,37 +25,14 @@ public sealed class HelmDeployTests : IDisposable
     [InlineData(null, "belongs to the Helm release production, so Helm would refuse the release staging")]
     public async Task Staging_needs_its_own_namespaces_for_cluster_and_services(string? release, string words)
     {
-        await InstallAsync(release);
+        await _kubernetes.InstallAsync(release);
         await Deployment.RefusesAsync("give this one its own with RocketMQ:rocketmq:KubernetesNamespace", Staging[0]);
         await Deployment.RefusesAsync(words, Staging);
         Assert.Empty(_kubernetes.Changes);
-        Use("shop-staging", release);
+        _kubernetes.UseHelm("shop-staging", release);
         await Deployment.DeploysAsync(Staging);
         Assert.All(_kubernetes.Changes.SkipLast(1), static call => Assert.Contains("-staging", call));
-        Use("shop", release);
+        _kubernetes.UseHelm("shop", release);
         await Deployment.DeploysAsync();
     }
-
-    private async Task InstallAsync(string? release)
-    {
-        Use("shop", release);
-        await Deployment.DeploysAsync();
-        _kubernetes.Add("shop", $$"""
-            kind: Deployment
-            metadata:
-              name: shop-deployment
-              labels: {app.kubernetes.io/managed-by: Helm, app.kubernetes.io/component: shop}
-              annotations: {meta.helm.sh/release-name: {{release ?? "production"}} }
-            spec: {replicas: 1}
-            """);
-    }
-
-    private void Use(string space, string? release, string file = "own.conf") => Deployment.Environment = () =>
-    {
-        var environment = new PublicHelm.KubernetesEnvironmentResource { KubeConfigPath = file };
-        environment.Annotations.Add(new PublicHelm.KubernetesNamespaceAnnotation(ReferenceExpression.Create($"{space}")));
-        if (release is not null)
-            environment.Annotations.Add(new PublicHelm.HelmReleaseNameAnnotation(ReferenceExpression.Create($"{release}")));
-        return environment;
-    };
 }

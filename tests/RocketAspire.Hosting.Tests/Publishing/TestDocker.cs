@@ -11,7 +11,6 @@ internal sealed class TestDocker
 {
     public List<Container> Containers { get; } = [];
 
-    /// <summary>The volumes of nodes.</summary>
     public HashSet<string> Volumes { get; } = [];
 
     /// <summary>The marks of applications, by the names of their volumes.</summary>

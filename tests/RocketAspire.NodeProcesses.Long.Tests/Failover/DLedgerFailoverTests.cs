@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.NodeProcesses.Long.Tests.Failover;
 

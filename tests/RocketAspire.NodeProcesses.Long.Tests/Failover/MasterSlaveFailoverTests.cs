@@ -1,9 +1,7 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Load;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.NodeProcesses.Long.Tests.Failover;
 

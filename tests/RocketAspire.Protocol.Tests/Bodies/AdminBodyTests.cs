@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Protocol.Tests.Bodies;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Protocol.Tests.Bodies;

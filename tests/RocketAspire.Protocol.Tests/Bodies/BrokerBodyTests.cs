@@ -1,9 +1,9 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Protocol.Tests.Bodies;
 
-/// <summary>The bodies that only a broker reads and writes.</summary>
 public sealed class BrokerBodyTests
 {
     private static string Text(byte[] body) => Encoding.UTF8.GetString(body);

@@ -26,5 +26,12 @@ public sealed class SettingsEditorTests
             Change([.. encoding.GetPreamble(), .. encoding.GetBytes("# 订单\nlistenPort=1\n")]));
     }
 
+    [Fact]
+    public void A_comment_keeps_bytes_that_are_no_UTF8()
+    {
+        var gbk = CodePagesEncodingProvider.Instance.GetEncoding("gbk")!;
+        Assert.Equal(gbk.GetBytes("# 订单目录\nlistenPort=2\n"), Change(gbk.GetBytes("# 订单目录\nlistenPort=1\n")));
+    }
+
     private static byte[] Change(byte[] content) => SettingsEditor.Change(content, [new("listenPort", "2")], SettingsCatalogue.Broker);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Protocol.Tests.Config;
 
@@ -26,8 +27,10 @@ public sealed class SettingsFileTests
     [Theory]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    [InlineData("us-ascii")]
-    public void An_encoding_without_a_mark_is_found(string name) => AssertClean(Encoding.GetEncoding(name).GetBytes(Clean));
+    public void UTF16_without_a_mark_is_refused(string name) => Assert.EndsWith(
+        "save it as UTF-8",
+        SettingsFile.Read(Encoding.GetEncoding(name).GetBytes(Clean), SettingsCatalogue.Broker).Failure?.Message,
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("\n", "\r\n")]
@@ -156,20 +159,11 @@ public sealed class SettingsFileTests
         Assert.DoesNotContain(file.Remarks, static remark => remark.Message.Contains("b #", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Chinese_Windows_encoding_is_read_where_it_is_certain()
-    {
-        var gbk = Encoding.GetEncoding("gbk");
-        foreach (var text in (string[])["storePathRootDir=/data/订单", "# 存储目录\nstorePathRootDir=/data/消息存储", "storePathRootDir=/数据/主节点"])
-        {
-            Assert.Equal(
-                text[(text.IndexOf('=', StringComparison.Ordinal) + 1)..], SettingsFile.Read(gbk.GetBytes(text), SettingsCatalogue.Broker)
-                .Pairs.Get("storePathRootDir"));
-        }
-    }
-
     [Theory]
     [InlineData("iso-8859-1", "storePathRootDir=/data/café")]
+    [InlineData("gbk", "storePathRootDir=/data/订单")]
+    // The bytes of this value are valid UTF-8, and only the comment's are not.
+    [InlineData("gbk", "storePathRootDir=/data/目录\n# 存储")]
     [InlineData("windows-1251", "storePathRootDir=/data/заказы")]
     [InlineData("big5", "storePathRootDir=/data/訂單資料")]
     [InlineData("shift_jis", "storePathRootDir=/data/注文データ")]
@@ -177,13 +171,16 @@ public sealed class SettingsFileTests
     public void Another_encoding_is_refused_with_the_line(string name, string line)
     {
         var file = SettingsFile.Read(Encoding.GetEncoding(name).GetBytes("listenPort=1\n" + line), SettingsCatalogue.Broker);
-        Assert.Equal(
-            "line 2: encoding: has characters in an encoding that can't be told; save the file as UTF-8", file.Failure?.ToString());
+        Assert.Equal($"line 2: encoding: {WrittenText.NotUtf8}", file.Failure?.ToString());
     }
 
     [Fact]
-    public void Comments_may_be_in_any_encoding() =>
-        Assert.Null(SettingsFile.Read(Encoding.Latin1.GetBytes("# the café's broker\nlistenPort=10915"), SettingsCatalogue.Broker).Failure);
+    public void Comments_may_be_in_any_encoding()
+    {
+        var content = Encoding.GetEncoding("gbk").GetBytes("# 存储目录\nlistenPort=10915 # 端口\nstorePathRootDir=/\\u8ba2");
+        var pairs = SettingsFile.Read(content, SettingsCatalogue.Broker).Pairs;
+        Assert.Equal(("10915", "/订"), (pairs.Get("listenPort"), pairs.Get("storePathRootDir")));
+    }
 
     [Theory]
     [InlineData("<configuration>\n</configuration>")]

@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Protocol.Tests.Config;
 
-/// <summary>What a file costs grows with its size only, and what is too large is refused before it costs anything.</summary>
 public sealed class SettingsLimitTests
 {
     public static TheoryData<string> Pieces =>

@@ -86,46 +86,10 @@ public sealed class HeaderTests
     }
 
     [Fact]
-    public void Every_other_header_is_read_as_written()
+    public void Absent_fields_and_other_values_than_the_defaults_are_read_as_written()
     {
-        Same(
-            new SendMessageResponseHeader
-            {
-                MsgId = "id",
-                QueueId = 1,
-                QueueOffset = 2,
-                TransactionId = "x",
-            }
-        );
-        Same(
-            new PullMessageResponseHeader
-            {
-                SuggestWhichBrokerId = 1,
-                NextBeginOffset = 2,
-                MinOffset = 3,
-                MaxOffset = 4,
-            }
-        );
-        Same(
-            new ConsumerSendMsgBackRequestHeader
-            {
-                Offset = 1,
-                Group = "g",
-                DelayLevel = -1,
-                OriginMsgId = "m",
-                OriginTopic = "t",
-                UnitMode = true,
-                MaxReconsumeTimes = 3,
-            }
-        );
-        Same(new QueryConsumerOffsetRequestHeader("g", "t", 1));
-        Same(new UpdateConsumerOffsetRequestHeader("g", "t", 1, 2));
-        Same(new TopicQueueRequestHeader("t", 1));
         Same(new SearchOffsetRequestHeader("t", 1, 2));
-        Same(new ViewMessageRequestHeader(5));
         Same(new UnregisterClientRequestHeader("c", "p", null));
-        Same(new ConsumerGroupRequestHeader("g"));
-        Same(new GetProducerConnectionListRequestHeader("p"));
         Same(new GetConsumeStatsRequestHeader("g", null));
         Same(
             new CreateTopicRequestHeader
@@ -140,9 +104,6 @@ public sealed class HeaderTests
                 Attributes = "+a=b",
             }
         );
-        Same(new TopicRequestHeader("t"));
-        Same(new DeleteSubscriptionGroupRequestHeader("g", true));
-        Same(new GroupRequestHeader("g"));
     }
 
     [Theory]

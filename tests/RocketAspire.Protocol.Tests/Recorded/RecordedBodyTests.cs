@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Tests.Recorded;
 
 /// <summary>A request or response as Apache RocketMQ 5.5.0, or a client of it, sent it.</summary>
-/// <param name="Line">Its line in the file.</param>
 /// <param name="RequestCode">The code of the request, also for a response.</param>
 internal sealed record RecordedFrame(int Line, int RequestCode, bool IsResponse, int Code, ExtFields Fields, byte[] Body);
 

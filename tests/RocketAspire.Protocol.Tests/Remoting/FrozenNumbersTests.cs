@@ -1,4 +1,5 @@
 using System.Reflection;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Tests.Remoting;

@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Tests.Remoting;
@@ -116,7 +117,7 @@ public sealed class HeaderTests
     [InlineData("-1", LanguageCode.Other)]
     [InlineData("null", LanguageCode.Other)]
     [InlineData("{\"a\":1}", LanguageCode.Other)]
-    public void Languages_are_known_or_other(string json, LanguageCode language)
+    internal void Languages_are_known_or_other(string json, LanguageCode language)
     {
         Assert.Equal(language, Bytes.Decode(Bytes.Frame(0, Encoding.UTF8.GetBytes($$"""{"language":{{json}},"code":1}"""))).Language);
     }

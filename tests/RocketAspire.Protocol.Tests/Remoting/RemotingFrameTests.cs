@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Tests.Remoting;
@@ -21,51 +22,37 @@ public sealed class RemotingFrameTests
     [Theory]
     [InlineData(SerializeType.Json)]
     [InlineData(SerializeType.RocketMQ)]
-    public void A_frame_split_at_every_byte_is_read_once_whole(SerializeType type)
+    public void A_frame_is_read_only_when_its_last_byte_is_there(SerializeType type)
     {
         var bytes = Bytes.Encode(Copy(Sample, type));
         for (var length = 0; length < bytes.Length; length++)
         {
-            var part = new ReadOnlySequence<byte>(bytes, 0, length);
-            Assert.False(RemotingFrame.TryRead(ref part, out var none));
+            var part = new ReadOnlyMemory<byte>(bytes, 0, length);
+            Assert.False(RemotingFrame.TryReadInPlace(ref part, out var none));
             Assert.Null(none);
             Assert.Equal(length, part.Length);
         }
 
-        for (var at = 0; at <= bytes.Length; at++)
-        {
-            var whole = Bytes.Split(bytes, at);
-            Assert.True(RemotingFrame.TryRead(ref whole, out var command));
-            AssertSame(Copy(Sample, type), command);
-            Assert.True(whole.IsEmpty);
-        }
-    }
-
-    [Fact]
-    public void A_frame_in_segments_of_one_byte_is_read()
-    {
-        var bytes = Bytes.Encode(Sample);
-
-        var whole = Bytes.Split(bytes, [.. Enumerable.Range(1, bytes.Length - 1)]);
-
-        Assert.True(RemotingFrame.TryRead(ref whole, out var command));
-        AssertSame(Sample, command);
+        var whole = new ReadOnlyMemory<byte>(bytes);
+        Assert.True(RemotingFrame.TryReadInPlace(ref whole, out var command));
+        AssertSame(Copy(Sample, type), command);
+        Assert.True(whole.IsEmpty);
     }
 
     [Fact]
     public void Frames_come_out_one_after_the_other()
     {
-        var buffer = new ReadOnlySequence<byte>([
+        var buffer = new ReadOnlyMemory<byte>([
             .. Bytes.Encode(new() { Opaque = 1 }),
             .. Bytes.Encode(new() { Opaque = 2, SerializeType = SerializeType.RocketMQ }),
             0,
             0,
         ]);
 
-        Assert.True(RemotingFrame.TryRead(ref buffer, out var first));
-        Assert.True(RemotingFrame.TryRead(ref buffer, out var second));
-        Assert.False(RemotingFrame.TryRead(ref buffer, out _));
-        Assert.Equal((1, 2, 2L), (first.Opaque, second.Opaque, buffer.Length));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var first));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var second));
+        Assert.False(RemotingFrame.TryReadInPlace(ref buffer, out _));
+        Assert.Equal((1, 2, 2), (first.Opaque, second.Opaque, buffer.Length));
     }
 
     [Fact]
@@ -94,19 +81,19 @@ public sealed class RemotingFrameTests
 
         Assert.Throws<RemotingFrameException>(() =>
         {
-            var buffer = new ReadOnlySequence<byte>(bytes);
-            RemotingFrame.TryRead(ref buffer, out _);
+            var buffer = new ReadOnlyMemory<byte>(bytes);
+            RemotingFrame.TryReadInPlace(ref buffer, out _);
         });
     }
 
     [Fact]
     public void The_largest_and_the_smallest_length_are_allowed()
     {
-        var largest = new ReadOnlySequence<byte>(Convert.FromHexString("01000000" + "00000004"));
-        var smallest = new ReadOnlySequence<byte>(Convert.FromHexString("00000004" + "00000000"));
+        var largest = new ReadOnlyMemory<byte>(Convert.FromHexString("01000000" + "00000004"));
+        var smallest = new ReadOnlyMemory<byte>(Convert.FromHexString("00000004" + "00000000"));
 
-        Assert.False(RemotingFrame.TryRead(ref largest, out _));
-        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryRead(ref smallest, out _));
+        Assert.False(RemotingFrame.TryReadInPlace(ref largest, out _));
+        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref smallest, out _));
         Assert.True(smallest.IsEmpty);
     }
 
@@ -122,8 +109,8 @@ public sealed class RemotingFrameTests
 
         void Read()
         {
-            var buffer = new ReadOnlySequence<byte>(claim);
-            Assert.False(RemotingFrame.TryRead(ref buffer, out _));
+            var buffer = new ReadOnlyMemory<byte>(claim);
+            Assert.False(RemotingFrame.TryReadInPlace(ref buffer, out _));
         }
     }
 
@@ -138,13 +125,13 @@ public sealed class RemotingFrameTests
     [InlineData((byte)1, "short")]
     public void A_bad_header_is_skipped_and_the_next_frame_is_read(byte type, string header)
     {
-        var buffer = new ReadOnlySequence<byte>([
+        var buffer = new ReadOnlyMemory<byte>([
             .. Bytes.Frame(type, Encoding.ASCII.GetBytes(header), 1, 2, 3),
             .. Bytes.Encode(new() { Opaque = 9 }),
         ]);
 
-        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryRead(ref buffer, out _));
-        Assert.True(RemotingFrame.TryRead(ref buffer, out var next));
+        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref buffer, out _));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var next));
         Assert.Equal(9, next.Opaque);
     }
 
@@ -213,10 +200,10 @@ public sealed class RemotingFrameTests
                     break;
             }
 
-            var buffer = new ReadOnlySequence<byte>(bytes);
+            var buffer = new ReadOnlyMemory<byte>(bytes);
             try
             {
-                while (RemotingFrame.TryRead(ref buffer, out _))
+                while (RemotingFrame.TryReadInPlace(ref buffer, out _))
                 {
                 }
             }

@@ -1,8 +1,8 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Tests.Remoting;
 
-/// <summary>Header fields whose strings one header shares with the next.</summary>
 public sealed class RepeatedFieldsTests
 {
     private static readonly string[] Pool =

@@ -19,7 +19,8 @@ public sealed class ContainerScriptsTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "containers run Linux");
         _folder = new();
-        foreach (var (name, text) in ContainerFiles.Scripts.Append(ContainerFiles.ProxyScript)) File.WriteAllText(_folder[name], text);
+        foreach (var (name, text) in ContainerFiles.ScriptsWith(offsetsRepair: false).Append(ContainerFiles.ProxyScript))
+            File.WriteAllText(_folder[name], text);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -6,12 +6,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Long.Tests.Containers;
 
 /// <summary>A proxy that starts before its cluster has a master.</summary>
-public sealed class ProxyStartTests : IDisposable
+public sealed class ProxyStartTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("create system broadcast topic DefaultHeartBeatSyncerTopic failed on cluster c", 0, 2)]
     [InlineData("the settings can't be read", 1, 1)]
@@ -19,20 +15,20 @@ public sealed class ProxyStartTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "containers run Linux");
         var (name, text) = ContainerFiles.ProxyScript;
-        File.WriteAllText(_folder[name], text);
+        File.WriteAllText(Folder[name], text);
         File.WriteAllText(
-            _folder[ContainerFiles.RunScript], $"echo \"$*\" >>starts\n[ $(wc -l <starts) = 2 ] && exit\necho \"{error}\" >&2\nexit 1\n");
+            Folder[ContainerFiles.RunScript], $"echo \"$*\" >>starts\n[ $(wc -l <starts) = 2 ] && exit\necho \"{error}\" >&2\nexit 1\n");
 
-        var (code, _) = await Programs.RunAsync(_folder.Path, null, "env", "HOME=" + _folder.Path, "bash", name, "mqproxy", "-pc", "p");
+        var (code, _) = await Programs.RunAsync(Folder.Path, null, "env", "HOME=" + Folder.Path, "bash", name, "mqproxy", "-pc", "p");
 
         Assert.Equal(exitCode, code);
-        Assert.Equal(Enumerable.Repeat("mqproxy -pc p", starts), File.ReadAllLines(_folder["starts"]));
+        Assert.Equal(Enumerable.Repeat("mqproxy -pc p", starts), File.ReadAllLines(Folder["starts"]));
     }
 
     [Fact]
     public void Only_the_pods_of_the_proxy_have_the_script()
     {
-        var cluster = new Manifests(_folder);
+        var cluster = new Manifests(Folder);
 
         Assert.Equal(["proxy"], cluster.Of<V1ConfigMap>().Where(static map => map.Data.ContainsKey("run-proxy.sh")).Select(m => m.Name()));
         Assert.Equal(["bash", "/etc/rocketmq/run-proxy.sh"], cluster.Named<V1Deployment>("proxy").Spec.Template.Spec.Containers[0].Command);
@@ -41,10 +37,10 @@ public sealed class ProxyStartTests : IDisposable
     [Fact]
     public void Only_one_container_of_Compose_mounts_the_script()
     {
-        Published.To(_folder["out"], ["--publish", "compose"]);
+        Published.To(Folder["out"], ["--publish", "compose"]);
 
-        var lines = File.ReadAllLines(_folder["out/docker-compose.yml"]);
+        var lines = File.ReadAllLines(Folder["out/docker-compose.yml"]);
         Assert.Single(lines, static line => line.Contains("./run-proxy.sh:", StringComparison.Ordinal));
-        Assert.True(File.Exists(_folder["out/run-proxy.sh"]));
+        Assert.True(File.Exists(Folder["out/run-proxy.sh"]));
     }
 }

@@ -20,7 +20,7 @@ public sealed class RegistrationHealthTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "containers run Linux");
         _folder = new();
-        foreach (var (name, text) in ContainerFiles.Scripts) File.WriteAllText(_folder[name], text);
+        foreach (var (name, text) in ContainerFiles.ScriptsWith(offsetsRepair: false)) File.WriteAllText(_folder[name], text);
     }
 
     public void Dispose()

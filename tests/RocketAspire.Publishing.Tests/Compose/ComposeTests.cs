@@ -1,19 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Engines;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Lint;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Compose;
 
-public sealed partial class ComposeTests : IDisposable
+public sealed partial class ComposeTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("2m-2s-sync")]
     [InlineData("controller")]
@@ -29,11 +24,11 @@ public sealed partial class ComposeTests : IDisposable
         var mounts = file.Services.Values.SelectMany(s => s.Volumes).Select(v => v.Split(':')).ToList();
         foreach (var mount in mounts.Where(m => m[0].StartsWith('.')))
         {
-            Assert.True(File.Exists(_folder["out/" + mount[0]]), mount[0]);
+            Assert.True(File.Exists(Folder["out/" + mount[0]]), mount[0]);
             Assert.Equal(("ro,z", Path.GetFileName(mount[0])), (mount[2], Path.GetFileName(mount[1])));
         }
         Assert.Equal(file.Volumes.Keys, mounts.Where(m => !m[0].StartsWith('.')).Select(m => m[0]).Distinct());
-        Assert.Empty(Published.Files(_folder["out/conf"]).Select(f => "./conf/" + f.Path).Except(mounts.Select(m => m[0])));
+        Assert.Empty(Published.Files(Folder["out/conf"]).Select(f => "./conf/" + f.Path).Except(mounts.Select(m => m[0])));
         var ports = file.Services.Values.SelectMany(s => s.Ports).ToList();
         Assert.Equal(ports.Distinct(), ports);
         Assert.NotEmpty(ports);
@@ -54,16 +49,16 @@ public sealed partial class ComposeTests : IDisposable
         foreach (var name in new[] { "broker-a", "broker-a-s", "broker-b", "broker-b-s" })
         {
             var service = file.Services[name];
-            var port = Published.Conf(_folder[$"out/conf/{name}/{name}.properties"]).Get("listenPort")!;
+            var port = Published.Conf(Folder[$"out/conf/{name}/{name}.properties"]).Get("listenPort")!;
             var vip = (int.Parse(port, CultureInfo.InvariantCulture) - 2).ToString(CultureInfo.InvariantCulture);
             Assert.Equal([$"127.0.0.1:{port}:{port}", $"127.0.0.1:{vip}:{vip}"], service.Ports);
             Assert.Equal(["CMD", "bash", "/etc/rocketmq/health.sh", "remoting", port, "broker"], service.Healthcheck!.Test);
             Assert.Contains($"{name}:/home/rocketmq/store", service.Volumes);
             Assert.StartsWith("-Xms1g -Xmx2g ", service.Environment["JAVA_OPT_EXT"], StringComparison.Ordinal);
         }
-        Assert.Equal("namesrv-1:9976;namesrv-2:9977", Published.Conf(_folder["out/conf/broker-a/broker-a.properties"]).Get("namesrvAddr"));
+        Assert.Equal("namesrv-1:9976;namesrv-2:9977", Published.Conf(Folder["out/conf/broker-a/broker-a.properties"]).Get("namesrvAddr"));
         Assert.Equal(["127.0.0.1:8181:8181"], file.Services["proxy"].Ports);
-        using var proxy = JsonDocument.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]));
+        using var proxy = JsonDocument.Parse(File.ReadAllText(Folder["out/conf/rmq-proxy.json"]));
         Assert.Equal(8181, proxy.RootElement.GetProperty("grpcServerPort").GetInt32());
         Assert.Equal("rocketmq-cluster", proxy.RootElement.GetProperty("rocketMQClusterName").GetString());
         Assert.Equal(["127.0.0.1:8182:8082"], file.Services["dashboard"].Ports);
@@ -83,13 +78,13 @@ public sealed partial class ComposeTests : IDisposable
     public void The_advertised_address_is_written_when_it_is_given_and_found_at_start_when_not()
     {
         Publish();
-        Assert.Null(Published.Conf(_folder["out/conf/broker-a/broker-a.properties"]).Get("brokerIP1"));
-        Assert.Contains("--host", File.ReadAllText(_folder["out/docker-compose.yml"]), StringComparison.Ordinal);
-        Directory.Delete(_folder["out"], recursive: true);
+        Assert.Null(Published.Conf(Folder["out/conf/broker-a/broker-a.properties"]).Get("brokerIP1"));
+        Assert.Contains("--host", File.ReadAllText(Folder["out/docker-compose.yml"]), StringComparison.Ordinal);
+        Directory.Delete(Folder["out"], recursive: true);
         Publish("--host", "10.1.2.3");
-        Assert.Equal("10.1.2.3", Published.Conf(_folder["out/conf/broker-b-s/broker-b-s.properties"]).Get("brokerIP1"));
-        Assert.Null(Published.Conf(_folder["out/conf/broker-b-s/broker-b-s.properties"]).Get("brokerIP2"));
-        Assert.Contains("10.1.2.3:9876;10.1.2.3:9877", File.ReadAllText(_folder["out/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.Equal("10.1.2.3", Published.Conf(Folder["out/conf/broker-b-s/broker-b-s.properties"]).Get("brokerIP1"));
+        Assert.Null(Published.Conf(Folder["out/conf/broker-b-s/broker-b-s.properties"]).Get("brokerIP2"));
+        Assert.Contains("10.1.2.3:9876;10.1.2.3:9877", File.ReadAllText(Folder["out/docker-compose.yml"]), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -99,7 +94,7 @@ public sealed partial class ComposeTests : IDisposable
     public void Settings_are_clean(string topology)
     {
         Publish("--topology", topology, "--image-tag", "5.5.0");
-        Assert.Equal(0, LintCommand.Run(["--lint", _folder["out/conf"]], p => p, new StringWriter(), new StringWriter()));
+        Assert.Equal(0, LintCommand.Run(["--lint", Folder["out/conf"]], p => p, new StringWriter(), new StringWriter()));
     }
 
     [Theory]
@@ -115,26 +110,26 @@ public sealed partial class ComposeTests : IDisposable
     [Fact]
     public void Two_clusters_get_different_ports()
     {
-        Published.To(_folder["out"], ["--publish", "compose"], static cluster => cluster.ApplicationBuilder.AddRocketMQ("other"));
+        Published.To(Folder["out"], ["--publish", "compose"], static cluster => cluster.ApplicationBuilder.AddRocketMQ("other"));
         Assert.Empty(Ports("rocketmq").Intersect(Ports("other")));
 
         IEnumerable<string> Ports(string cluster) =>
-            ComposeFile.Read(File.ReadAllText(_folder[$"out/{cluster}/docker-compose.yml"])).Services.Values.SelectMany(s => s.Ports);
+            ComposeFile.Read(File.ReadAllText(Folder[$"out/{cluster}/docker-compose.yml"])).Services.Values.SelectMany(s => s.Ports);
     }
 
     [Fact]
     public void Publishing_twice_gives_the_same_bytes()
     {
-        Published.To(_folder["one/out"], ["--publish", "compose"]);
-        Published.To(_folder["two/out"], ["--publish", "compose"]);
-        Assert.Equal(Published.Files(_folder["one/out"]), Published.Files(_folder["two/out"]));
+        Published.To(Folder["one/out"], ["--publish", "compose"]);
+        Published.To(Folder["two/out"], ["--publish", "compose"]);
+        Assert.Equal(Published.Files(Folder["one/out"]), Published.Files(Folder["two/out"]));
     }
 
     [Fact]
     public void Words_that_older_readers_take_for_something_else_are_quoted()
     {
         Publish();
-        var text = File.ReadAllText(_folder["out/docker-compose.yml"]);
+        var text = File.ReadAllText(Folder["out/docker-compose.yml"]);
         Assert.Contains("restart: \"no\"", text, StringComparison.Ordinal);
         Assert.Empty(BareDigits().Matches(text).Select(m => m.Value));
         Assert.Contains($"image: docker.io/{RocketMQImages.Image}:{RocketMQImages.ImageTag}", text, StringComparison.Ordinal);
@@ -142,8 +137,8 @@ public sealed partial class ComposeTests : IDisposable
 
     private ComposeFile Publish(params string[] args)
     {
-        Published.To(_folder["out"], ["--publish", "compose", .. args]);
-        return ComposeFile.Read(File.ReadAllText(_folder["out/docker-compose.yml"]));
+        Published.To(Folder["out"], ["--publish", "compose", .. args]);
+        return ComposeFile.Read(File.ReadAllText(Folder["out/docker-compose.yml"]));
     }
 
     [GeneratedRegex("^ *- [0-9:]+$", RegexOptions.Multiline)]

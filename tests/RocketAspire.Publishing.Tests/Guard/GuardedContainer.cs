@@ -20,7 +20,7 @@ internal sealed class GuardedContainer : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "containers run Linux");
         _folder = new();
-        foreach (var (name, text) in ContainerFiles.Scripts) Write(name, text);
+        foreach (var (name, text) in ContainerFiles.ScriptsWith(offsetsRepair: false)) Write(name, text);
         Write("bin/mqbroker", "echo " + Launched);
         Write(Jar);
     }

@@ -1,15 +1,14 @@
 using System.Globalization;
+using RocketAspire.Clusters.Lint;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Protocol.Config;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Hosts;
 
-public sealed class HostFilesTests : IDisposable
+public sealed class HostFilesTests : FolderCase
 {
     private const string Reference = "172.17.160.28,172.17.160.29";
 
@@ -26,14 +25,10 @@ public sealed class HostFilesTests : IDisposable
 
     private static readonly string[] OfSynchronousMasters = ["inSyncReplicas", "slaveTimeout", "totalReplicas"];
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public void Two_hosts_hold_the_hand_written_deployment_of_two_masters_with_slaves()
     {
-        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", Reference]);
+        Published.To(Folder["out"], ["--publish", "hosts", "--hosts", Reference]);
         foreach (
             var (host, name) in new[]
             {
@@ -44,7 +39,7 @@ public sealed class HostFilesTests : IDisposable
             }
         )
         {
-            var written = Published.Conf(_folder[$"out/{host}/conf/{name}.properties"]);
+            var written = Published.Conf(Folder[$"out/{host}/conf/{name}.properties"]);
             var expected = Effective($"2m-2s-sync/{host}/{name}.properties");
             AssertKeeps(expected, written, expected["brokerRole"] == "SYNC_MASTER" ? OfSynchronousMasters : []);
             Assert.Equal((host, host, null), (written.Get("brokerIP1"), written.Get("brokerIP2"), written.Get("maxMessageSize")));
@@ -54,15 +49,15 @@ public sealed class HostFilesTests : IDisposable
         }
         Assert.Equal(
             ["broker-a.properties", "broker-b-s.properties", "namesrv-1.conf", "rmq-proxy.json"],
-            Directory.EnumerateFiles(_folder["out/172.17.160.28/conf"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
+            Directory.EnumerateFiles(Folder["out/172.17.160.28/conf"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
-        Assert.Equal("9876", Published.Conf(_folder["out/172.17.160.29/conf/namesrv-2.conf"]).Get("listenPort"));
+        Assert.Equal("9876", Published.Conf(Folder["out/172.17.160.29/conf/namesrv-2.conf"]).Get("listenPort"));
     }
 
     [Fact]
     public void Three_hosts_hold_the_hand_written_deployment_of_a_DLedger_group()
     {
-        Published.To(_folder["out"], ["--topology", "dledger", "--publish", "hosts", "--hosts", Reference + ",172.17.160.30"]);
+        Published.To(Folder["out"], ["--topology", "dledger", "--publish", "hosts", "--hosts", Reference + ",172.17.160.30"]);
         for (var i = 0; i < 3; i++)
         {
             var host = string.Create(CultureInfo.InvariantCulture, $"172.17.160.{28 + i}");
@@ -79,7 +74,7 @@ public sealed class HostFilesTests : IDisposable
             expected.Remove("brokerRole");
             expected["namesrvAddr"] = "172.17.160.28:9876;172.17.160.29:9876;172.17.160.30:9876";
             expected["recheckReputOffsetFromCq"] = "true";
-            AssertKeeps(expected, Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"]), []);
+            AssertKeeps(expected, Published.Conf(Folder[$"out/{host}/conf/broker-a-n{i}.properties"]), []);
             string[] proxy = i < 2 ? ["8081", "8080", "5557"] : [];
             Assert.Equal(["9876", "10911", "10909", "40911", "10915", .. proxy], Ports(host).Select(p => p[0]));
             Assert.Equal("cluster", Ports(host)[3][1]);
@@ -89,45 +84,45 @@ public sealed class HostFilesTests : IDisposable
     [Fact]
     public void Three_hosts_have_a_controller_and_a_node_of_the_group_each()
     {
-        Published.To(_folder["out"],
+        Published.To(Folder["out"],
             ["--topology", "controller", "--image-tag", "5.5.0", "--publish", "hosts", "--hosts", Reference + ",172.17.160.30"]);
         const string Controllers = "172.17.160.28:9886;172.17.160.29:9886;172.17.160.30:9886";
         for (var i = 0; i < 3; i++)
         {
             var host = string.Create(CultureInfo.InvariantCulture, $"172.17.160.{28 + i}");
-            Assert.Equal(Controllers, Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"]).Get("controllerAddr"));
-            Assert.Equal($"n{i}", Published.Conf(_folder[$"out/{host}/conf/namesrv-{i + 1}.conf"]).Get("controllerDLegerSelfId"));
+            Assert.Equal(Controllers, Published.Conf(Folder[$"out/{host}/conf/broker-a-n{i}.properties"]).Get("controllerAddr"));
+            Assert.Equal($"n{i}", Published.Conf(Folder[$"out/{host}/conf/namesrv-{i + 1}.conf"]).Get("controllerDLegerSelfId"));
             Assert.Equal(
                 ["9876 all", "9886 cluster", "10911 all", "10909 all", "10912 cluster"],
                 Ports(host).Take(5).Select(static port => $"{port[0]} {port[1]}")
             );
         }
 
-        Assert.Contains("rocketmq restart .", File.ReadAllText(_folder["out/README.md"]), StringComparison.Ordinal);
+        Assert.Contains("rocketmq restart .", File.ReadAllText(Folder["out/README.md"]), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Publishing_twice_gives_the_same_bytes()
     {
         string[] args = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3", "--accounts", "false"];
-        Published.To(_folder["one"], args);
-        Published.To(_folder["two"], args);
-        Assert.Equal(Published.Files(_folder["one"]), Published.Files(_folder["two"]));
-        Assert.All(Published.Files(_folder["one"]), f => Assert.DoesNotContain('\r', f.Text));
+        Published.To(Folder["one"], args);
+        Published.To(Folder["two"], args);
+        Assert.Equal(Published.Files(Folder["one"]), Published.Files(Folder["two"]));
+        Assert.All(Published.Files(Folder["one"]), f => Assert.DoesNotContain('\r', f.Text));
     }
 
     [Fact]
     public void What_was_written_is_said_with_the_next_step()
     {
-        var said = Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
+        var said = Published.To(Folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
         // A path with blanks stands in quotes.
         said = said.Replace("\"", "", StringComparison.Ordinal);
         Assert.Equal(
             [
-                $"rocketmq is written to {_folder["out"]}:",
+                $"rocketmq is written to {Folder["out"]}:",
                 "  10.0.0.1: namesrv-1 (NAMESRV), broker-a (SYNC_MASTER), broker-b-s (SLAVE), proxy (PROXY)",
                 "  10.0.0.2: namesrv-2 (NAMESRV), broker-a-s (SLAVE), broker-b (SYNC_MASTER), proxy (PROXY)",
-                $"next: read {_folder["out"]}/README.md, copy each folder to its host and run its install.sh and start.sh, "
+                $"next: read {Folder["out"]}/README.md, copy each folder to its host and run its install.sh and start.sh, "
                     + "then setup.sh on one host",
             ],
             said.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries) is [var title, var one, var two, .., var next]
@@ -139,14 +134,14 @@ public sealed class HostFilesTests : IDisposable
                 ".gitattributes", ".gitignore", ".rocketaspire-files", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml",
                 "rocketmq-record.yml", "secrets.env", "topics.yml",
             ],
-            Directory.EnumerateFileSystemEntries(_folder["out"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
+            Directory.EnumerateFileSystemEntries(Folder["out"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
     }
 
     [Fact]
     public void Each_port_that_a_node_opens_is_on_its_hosts_list()
     {
-        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--port-offset", "100"], cluster =>
+        Published.To(Folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--port-offset", "100"], cluster =>
             cluster.WithBrokerSetting("haListenPort", "20000", "broker-a")
         );
         Assert.Equal(
@@ -184,8 +179,8 @@ public sealed class HostFilesTests : IDisposable
     [Fact]
     public void Two_pairs_on_three_hosts_give_each_host_two_nodes()
     {
-        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3", "--proxy", "false"]);
-        Assert.All(Directory.GetDirectories(_folder["out"]), static host => Assert.Equal(2, File.ReadAllLines(host + "/nodes.txt").Length));
+        Published.To(Folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3", "--proxy", "false"]);
+        Assert.All(Directory.GetDirectories(Folder["out"]), static host => Assert.Equal(2, File.ReadAllLines(host + "/nodes.txt").Length));
     }
 
     [Fact]
@@ -247,7 +242,7 @@ public sealed class HostFilesTests : IDisposable
 
     private List<string[]> Ports(string host) =>
         [
-            .. File.ReadAllLines(_folder[$"out/{host}/firewall.txt"])
+            .. File.ReadAllLines(Folder[$"out/{host}/firewall.txt"])
                 .Where(l => !l.StartsWith('#'))
                 .Select(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
         ];

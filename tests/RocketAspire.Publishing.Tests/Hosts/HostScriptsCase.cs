@@ -1,6 +1,6 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Hosts;

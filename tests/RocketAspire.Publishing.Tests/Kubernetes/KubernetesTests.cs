@@ -2,16 +2,11 @@ using k8s;
 using k8s.Models;
 using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Kubernetes;
 
-public sealed class KubernetesTests : IDisposable
+public sealed class KubernetesTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public void Namespace_and_shared_machines_last_until_a_publish_says_otherwise()
     {
@@ -19,8 +14,8 @@ public sealed class KubernetesTests : IDisposable
         string[] chosen = ["--kubernetes-namespace", "staging", "--shared-machines", "true"];
         foreach (var (switches, shares) in new[] { (chosen, true), ([], true), (["--shared-machines", "false"], false) })
         {
-            var summary = Published.To(_folder["out"], [.. usual, .. switches], null);
-            var files = Published.Files(_folder["out"]).ToDictionary(static file => file.Path, static file => file.Text);
+            var summary = Published.To(Folder["out"], [.. usual, .. switches], null);
+            var files = Published.Files(Folder["out"]).ToDictionary(static file => file.Path, static file => file.Text);
             Assert.Equal(shares, summary.Contains("the loss of that machine"));
             Assert.Equal(shares, files["README.md"].Contains("the loss of that machine"));
             Assert.Equal(!shares, files["broker-a.yaml"].Contains("requiredDuringScheduling"));
@@ -38,7 +33,7 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("single", "broker-a 1, namesrv 1")]
     public void Each_group_is_a_set_with_a_pod_a_node(string topology, string sets)
     {
-        var cluster = new Manifests(_folder, "--topology", topology, "--image-tag", "5.5.0");
+        var cluster = new Manifests(Folder, "--topology", topology, "--image-tag", "5.5.0");
         Assert.Equal(sets, string.Join(", ", cluster.Of<V1StatefulSet>().Select(s => $"{s.Name()} {s.Spec.Replicas}")));
         Assert.Equal(["dashboard", "proxy"], cluster.Of<V1Deployment>().Select(d => d.Name()));
         Assert.Equal(cluster.All.Count, cluster.All.Select(o => (o.Kind, o.Name())).Distinct().Count());
@@ -60,7 +55,7 @@ public sealed class KubernetesTests : IDisposable
     [InlineData("controller")]
     public void Ports_mounts_and_probes_fit_together(string topology)
     {
-        var cluster = new Manifests(_folder, "--topology", topology, "--image-tag", "5.5.0", "--accounts", "false");
+        var cluster = new Manifests(Folder, "--topology", topology, "--image-tag", "5.5.0", "--accounts", "false");
         foreach (var (name, _, template, set) in cluster.Pods)
         {
             var pod = template.Spec;
@@ -90,7 +85,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void Each_pod_finds_its_own_settings_and_name_servers()
     {
-        var cluster = new Manifests(_folder);
+        var cluster = new Manifests(Folder);
         foreach (var set in cluster.Of<V1StatefulSet>().Where(s => s.Name() != "namesrv"))
         {
             var data = cluster.Named<V1ConfigMap>(set.Name()).Data;
@@ -121,14 +116,14 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void A_drain_takes_one_broker_at_a_time_and_a_restart_waits_for_the_routes()
     {
-        var cluster = new Manifests(_folder);
+        var cluster = new Manifests(Folder);
         Assert.Equal(["broker-a", "broker-b"], cluster.Named<V1PodDisruptionBudget>("broker-a").Spec.Selector.MatchExpressions[0].Values);
     }
 
     [Fact]
     public void Other_pods_reach_neither_replication_nor_the_dashboard()
     {
-        var rules = Assert.Single(new Manifests(_folder).Of<V1NetworkPolicy>()).Spec.Ingress;
+        var rules = Assert.Single(new Manifests(Folder).Of<V1NetworkPolicy>()).Spec.Ingress;
         Assert.Equal("rocketmq-cluster", Assert.Single(rules[0].FromProperty).PodSelector.MatchLabels["app.kubernetes.io/instance"]);
         Assert.Equal(["5557", "8080", "8081", "9876", "10909", "10911"], rules[1].Ports.Select(static port => port.Port.Value));
     }
@@ -136,7 +131,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void A_DLedger_groups_pods_name_each_other()
     {
-        var cluster = new Manifests(_folder, "--topology", "dledger");
+        var cluster = new Manifests(Folder, "--topology", "dledger");
         var data = cluster.Named<V1ConfigMap>("broker-a").Data;
         for (var i = 0; i < 3; i++)
         {
@@ -151,7 +146,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void Each_pod_with_a_controller_has_a_file_of_its_own()
     {
-        var cluster = new Manifests(_folder, "--topology", "controller", "--image-tag", "5.5.0");
+        var cluster = new Manifests(Folder, "--topology", "controller", "--image-tag", "5.5.0");
         var data = cluster.Named<V1ConfigMap>("namesrv").Data;
         Assert.Equal(["namesrv-0.conf", "namesrv-1.conf", "namesrv-2.conf"], data.Keys);
         Assert.Equal(["n0", "n1", "n2"], data.Values.Select(static text => PropertiesFile.Parse(text).Get("controllerDLegerSelfId")));
@@ -167,7 +162,7 @@ public sealed class KubernetesTests : IDisposable
     [Fact]
     public void The_kustomization_names_each_file()
     {
-        var cluster = new Manifests(_folder, "--accounts", "false");
+        var cluster = new Manifests(Folder, "--accounts", "false");
         var lines = File.ReadAllLines(Path.Combine(cluster.Folder, "kustomization.yaml"));
         Assert.Equal(
             Directory
@@ -177,8 +172,8 @@ public sealed class KubernetesTests : IDisposable
                 .Order(StringComparer.Ordinal),
             lines.SkipWhile(l => l != "resources:").Skip(1).Select(l => l[4..]).Order(StringComparer.Ordinal)
         );
-        Published.To(_folder["again"], ["--publish", "kubernetes", "--accounts", "false"]);
-        Assert.Equal(Published.Files(cluster.Folder), Published.Files(_folder["again"]));
+        Published.To(Folder["again"], ["--publish", "kubernetes", "--accounts", "false"]);
+        Assert.Equal(Published.Files(cluster.Folder), Published.Files(Folder["again"]));
     }
 
     [Fact]
@@ -186,7 +181,7 @@ public sealed class KubernetesTests : IDisposable
     {
         Assert.Equal(
             "--port-offset: has no meaning with --publish kubernetes: each pod has all ports",
-            Published.Refusal("--publish", "kubernetes", "--output-path", _folder["out"], "--port-offset", "1")
+            Published.Refusal("--publish", "kubernetes", "--output-path", Folder["out"], "--port-offset", "1")
         );
         Assert.Equal(
             "brokerName Broker_X: Kubernetes takes up to 52 lower-case letters, digits and hyphens, and other parts are called namesrv, "
@@ -197,7 +192,7 @@ public sealed class KubernetesTests : IDisposable
             "listenPort of broker-a-s: the pods of broker-a are of one set and need the ports of broker-a",
             Refused(cluster => cluster.WithHostPort("broker-a-s", 12000))
         );
-        Assert.Empty(Directory.EnumerateFileSystemEntries(_folder.Path));
+        Assert.Empty(Directory.EnumerateFileSystemEntries(Folder.Path));
     }
 
     [Fact]
@@ -207,7 +202,7 @@ public sealed class KubernetesTests : IDisposable
         );
 
     private string Refused(Action<Aspire.Hosting.ApplicationModel.IResourceBuilder<RocketMQClusterResource>> shape) =>
-        Assert.Throws<RocketMQSettingException>(() => Published.To(_folder["out"], ["--publish", "kubernetes"], shape)).Message;
+        Assert.Throws<RocketMQSettingException>(() => Published.To(Folder["out"], ["--publish", "kubernetes"], shape)).Message;
 
     private static void AssertProbe(V1Probe probe, V1Container container)
     {

@@ -1,23 +1,18 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>
 /// Hand-written files become a record and calls. The first publish then moves no node and no store, and keeps each setting.
 /// </summary>
-public sealed class AdoptionTests : IDisposable
+public sealed class AdoptionTests : FolderCase
 {
     private static readonly string Reference = Path.Combine(AppContext.BaseDirectory, "Reference");
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void The_reference_deployment_becomes_these_lines()
@@ -51,7 +46,7 @@ public sealed class AdoptionTests : IDisposable
                 + "dLegerPeers=n3-10.0.0.3:41000;n1-10.0.0.1:41000;n2-10.0.0.2:41000\nlistenPort=30911\nstorePathRootDir=/srv/raft\n");
         }
 
-        var adopted = AdoptAndPublish(_folder["files"]);
+        var adopted = AdoptAndPublish(Folder["files"]);
 
         Assert.Contains(".WithDLedger(\"raft\", nodes: 3)", adopted.AppHostLines());
         Assert.DoesNotContain("very-secret", RecordFile.Write(adopted.Record) + adopted.AppHostLines() + string.Concat(adopted.Remarks));
@@ -72,7 +67,7 @@ public sealed class AdoptionTests : IDisposable
     public void Files_that_don_t_tell_a_whole_cluster_are_refused(string text, string words)
     {
         Write("10.0.0.1/broker.conf", text);
-        Assert.Contains(words, Assert.Throws<RocketMQSettingException>(() => Adopt(_folder["files"], null)).Message);
+        Assert.Contains(words, Assert.Throws<RocketMQSettingException>(() => Adopt(Folder["files"], null)).Message);
     }
 
     [Fact]
@@ -81,7 +76,7 @@ public sealed class AdoptionTests : IDisposable
         Write("a.conf", "brokerName=a\n");
         Write("10.0.0.2/b.conf", Broker("b") + "brokerRole=SLAVE\nbrokerId=1\n");
 
-        var refusal = Assert.Throws<RocketMQSettingException>(() => Adopt(_folder["files"], "4.7.0")).Message;
+        var refusal = Assert.Throws<RocketMQSettingException>(() => Adopt(Folder["files"], "4.7.0")).Message;
 
         Assert.Contains("a.conf: namesrvAddr, storePathRootDir, storePathCommitLog are missing", refusal);
         Assert.Contains("a.conf: its host is not known", refusal);
@@ -97,9 +92,9 @@ public sealed class AdoptionTests : IDisposable
         Write("s.conf", Common + "storePathRootDir=/s\nbrokerRole=SLAVE\nbrokerId=1\nlistenPort=10915\n");
         Write("namesrv.conf", "orderMessageEnable=true\n");
 
-        Assert.Equal(["10.0.0.1"], AdoptAndPublish(_folder["files"]).Record.Hosts);
+        Assert.Equal(["10.0.0.1"], AdoptAndPublish(Folder["files"]).Record.Hosts);
 
-        var published = FormerFolder.Open(_folder["out"]).Record!;
+        var published = FormerFolder.Open(Folder["out"]).Record!;
         Assert.Equal("11415", published.Find("a")!.Settings.Get("metricsPromExporterPort"));
         Assert.Equal("true", published.Find("namesrv-1")!.Settings.Get("orderMessageEnable"));
     }
@@ -109,10 +104,10 @@ public sealed class AdoptionTests : IDisposable
     {
         Write("a.conf", "brokerName=a\nbrokerIP1=mq-1.test\nnamesrvAddr=ns.test:9876\nstorePathRootDir=/s\nstorePathCommitLog=/log\n");
 
-        var lines = AdoptAndPublish(_folder["files"], "4.7.0").AppHostLines();
+        var lines = AdoptAndPublish(Folder["files"], "4.7.0").AppHostLines();
 
         Assert.Contains("\"ns.test\", \"mq-1.test\")", lines);
-        Assert.Equal("4.7.0\n", File.ReadAllText(_folder["out/mq-1.test/release.txt"]));
+        Assert.Equal("4.7.0\n", File.ReadAllText(Folder["out/mq-1.test/release.txt"]));
     }
 
     [Fact]
@@ -131,10 +126,10 @@ public sealed class AdoptionTests : IDisposable
                 + "enableControllerMode=true\ncontrollerAddr=10.0.0.1:9878;10.0.0.2:9878;10.0.0.3:9878\n");
         }
 
-        var lines = AdoptAndPublish(_folder["files"]).AppHostLines();
+        var lines = AdoptAndPublish(Folder["files"]).AppHostLines();
 
         Assert.Contains("WithController(\"a\", nodes: builder.ExecutionContext.IsPublishMode ? 2 : 3)", lines);
-        Assert.Equal("1", FormerFolder.Open(_folder["out"]).Record!.Find("a-n0")!.Settings.Get("minInSyncReplicas"));
+        Assert.Equal("1", FormerFolder.Open(Folder["out"]).Record!.Find("a-n0")!.Settings.Get("minInSyncReplicas"));
     }
 
     [Fact]
@@ -143,12 +138,12 @@ public sealed class AdoptionTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "links need a privilege there");
         Write("10.0.0.1/a.conf", Broker("a"));
         Write("../elsewhere/b.conf", Broker("b"));
-        Directory.CreateSymbolicLink(_folder["files/10.0.0.1/current"], ".");
-        Directory.CreateSymbolicLink(_folder["files/10.0.0.1/up"], "../..");
-        Directory.CreateSymbolicLink(_folder["files/10.0.0.2"], "../elsewhere");
-        Directory.CreateSymbolicLink(_folder["elsewhere/again"], ".");
+        Directory.CreateSymbolicLink(Folder["files/10.0.0.1/current"], ".");
+        Directory.CreateSymbolicLink(Folder["files/10.0.0.1/up"], "../..");
+        Directory.CreateSymbolicLink(Folder["files/10.0.0.2"], "../elsewhere");
+        Directory.CreateSymbolicLink(Folder["elsewhere/again"], ".");
 
-        var adopted = Adopt(_folder["files"], null);
+        var adopted = Adopt(Folder["files"], null);
 
         Assert.Equal(["a", "b"], adopted.Plan.Groups.Select(static group => group.Name));
         Assert.Contains(adopted.Remarks, static remark => remark.Contains("the heap", StringComparison.Ordinal));
@@ -159,18 +154,18 @@ public sealed class AdoptionTests : IDisposable
     {
         Write("10.0.0.1/a.conf", Broker("a") + "storePathCommitLog=/disk1/log,/disk2/log\nstorePathEpochFile=/var/tmp/mq/epoch\n");
 
-        AdoptAndPublish(_folder["files"]);
+        AdoptAndPublish(Folder["files"]);
 
         Assert.Contains(
             "ReadWritePaths=/data/rocketmq /var/lib/rocketmq /srv/a /disk1/log /disk2/log /var/tmp/mq /tmp",
-            File.ReadAllLines(_folder["out/10.0.0.1/systemd/rocketmq-a.service"]));
+            File.ReadAllLines(Folder["out/10.0.0.1/systemd/rocketmq-a.service"]));
     }
 
     [Fact]
     public void A_plan_without_the_adopted_settings_is_refused()
     {
         Write("10.0.0.1/a.conf", Broker("broker-a") + "maxMessageSize=65536\n");
-        var adopted = Adopt(_folder["files"], "5.3.3");
+        var adopted = Adopt(Folder["files"], "5.3.3");
         var request = new PublishRequest(PublishTarget.Hosts, "out", [], null, 0).Into(FormerFolder.Of(adopted.Record));
 
         AdoptedCluster.CheckKept(request, adopted.Plan);
@@ -185,21 +180,21 @@ public sealed class AdoptionTests : IDisposable
 
     private void Write(string name, string text)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_folder["files/" + name])!);
-        File.WriteAllText(_folder["files/" + name], text);
+        Directory.CreateDirectory(Path.GetDirectoryName(Folder["files/" + name])!);
+        File.WriteAllText(Folder["files/" + name], text);
     }
 
     private AdoptedCluster AdoptAndPublish(string files, string release = "5.3.3")
     {
         var adopted = Adopt(files, release);
-        Directory.CreateDirectory(_folder["out"]);
-        File.WriteAllText(_folder["out/" + RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(_folder["out"], "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
+        Directory.CreateDirectory(Folder["out"]);
+        File.WriteAllText(Folder["out/" + RecordFile.Name], RecordFile.Write(adopted.Record));
+        var publisher = new PlanPublisher(Folder["out"], "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
 
         Assert.DoesNotContain("adds",
             publisher.Publish(adopted.Plan with { ClusterName = "rocketmq-cluster" }).Replace("true adds one", ""));
 
-        foreach (var node in UnrecordedFolder.Read(_folder["out"])!.Nodes)
+        foreach (var node in UnrecordedFolder.Read(Folder["out"])!.Nodes)
         {
             var old = adopted.Record.Find(node.Name)!;
             Assert.Equal(old.Address, node.Address);

@@ -1,21 +1,17 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>Only a value that the user sets gives up a copy of a message, or deletes it earlier.</summary>
-public sealed class DurableByDefaultTests : IDisposable
+public sealed class DurableByDefaultTests : FolderCase
 {
     private static readonly string[] OfLoneMaster =
         ["enableAutoInSyncReplicas", "enableSlaveActingMaster", "skipPreOnline", "haHousekeepingInterval"];
 
-    private readonly TemporaryFolder _folder = new();
     private readonly PlanPublisher _publisher;
 
-    public DurableByDefaultTests() => _publisher = new(_folder.Path, "hosts");
-
-    public void Dispose() => _folder.Dispose();
+    public DurableByDefaultTests() => _publisher = new(Folder.Path, "hosts");
 
     [Theory]
     [InlineData("10.0.0.1,10.0.0.2", true)]

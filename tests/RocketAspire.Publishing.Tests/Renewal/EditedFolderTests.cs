@@ -1,22 +1,17 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
-using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>A publish into a folder whose files were edited or damaged follows the edit or refuses it, and never guesses.</summary>
-public sealed class EditedFolderTests : IDisposable
+public sealed class EditedFolderTests : FolderCase
 {
     private const string Administrator = "ROCKETMQ_ADMINISTRATOR_SECRET";
 
-    private readonly TemporaryFolder _folder = new();
-
-    private string Out => _folder["out"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Out => Folder["out"];
 
     [Theory]
     [InlineData("compose", ".env")]

@@ -1,22 +1,18 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
-public sealed class HostReplacementTests : IDisposable
+public sealed class HostReplacementTests : FolderCase
 {
     // The first address is a part of the others.
     private const string Before = "10.0.0.1,10.0.0.11,110.0.0.1";
     private const string After = "10.0.0.5,10.0.0.11,110.0.0.1";
     private const string Switch = "replace-host=10.0.0.1=10.0.0.5";
 
-    private readonly TemporaryFolder _folder = new();
     private readonly PlanPublisher _publisher;
 
-    public HostReplacementTests() => _publisher = new(_folder["out"], "hosts") { Hosts = Before };
-
-    public void Dispose() => _folder.Dispose();
+    public HostReplacementTests() => _publisher = new(Folder["out"], "hosts") { Hosts = Before };
 
     [Theory]
     [InlineData("2m-2s-sync")]
@@ -25,7 +21,7 @@ public sealed class HostReplacementTests : IDisposable
     public void The_folder_is_that_of_a_cluster_which_always_had_the_new_address_and_stays_so(string topology)
     {
         var plan = ClusterPlan.Named(topology, "c")!;
-        new PlanPublisher(_folder["expected"], "hosts") { Hosts = After }.Publish(plan, "image-tag=5.5.0");
+        new PlanPublisher(Folder["expected"], "hosts") { Hosts = After }.Publish(plan, "image-tag=5.5.0");
         _publisher.Publish(plan, "image-tag=5.5.0");
         _publisher.Hosts = After;
 
@@ -33,10 +29,10 @@ public sealed class HostReplacementTests : IDisposable
 
         Assert.Matches("(?s)if 10.0.0.1 returns.*name servers 10.0.0.5:9876.*next: .*rocketmq recover .* 10.0.0.5", summary);
         Assert.Equal(FilesOfHosts("expected"), FilesOfHosts("out"));
-        var files = Published.Files(_folder["out"]);
+        var files = Published.Files(Folder["out"]);
         _publisher.Publish(plan, Switch);
         _publisher.Publish(plan);
-        Assert.Equal(files, Published.Files(_folder["out"]));
+        Assert.Equal(files, Published.Files(Folder["out"]));
     }
 
     [Fact]
@@ -71,5 +67,5 @@ public sealed class HostReplacementTests : IDisposable
     }
 
     private List<(string Path, string Text)> FilesOfHosts(string folder) =>
-        [.. Published.Files(_folder[folder]).Where(static file => file.Path != RecordFile.Name)];
+        [.. Published.Files(Folder[folder]).Where(static file => file.Path != RecordFile.Name)];
 }

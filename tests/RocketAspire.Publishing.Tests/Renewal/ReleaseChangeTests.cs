@@ -1,17 +1,12 @@
-using RocketAspire.Hosting.Topology;
-using RocketAspire.TestSupport;
+using RocketAspire.Clusters.Topology;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>A publish that names another release of RocketMQ.</summary>
-public sealed class ReleaseChangeTests : IDisposable
+public sealed class ReleaseChangeTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    private PlanPublisher Hosts => new(_folder["out"], "hosts");
-
-    public void Dispose() => _folder.Dispose();
+    private PlanPublisher Hosts => new(Folder["out"], "hosts");
 
     [Fact]
     public void Hosts_get_the_release_before_the_restart()
@@ -53,7 +48,7 @@ public sealed class ReleaseChangeTests : IDisposable
     [InlineData("controller", "5.1.4", "5.1.0", "don't work together")]
     public void A_release_that_cannot_continue_the_stores_is_refused(string topology, string before, string after, string words)
     {
-        var (publisher, plan) = (new PlanPublisher(_folder["out"], "compose"), ClusterPlan.Named(topology, "c")!);
+        var (publisher, plan) = (new PlanPublisher(Folder["out"], "compose"), ClusterPlan.Named(topology, "c")!);
         publisher.Publish(plan, "image-tag=" + before);
 
         Assert.Contains(words, publisher.Refusal(plan, "image-tag=" + after));

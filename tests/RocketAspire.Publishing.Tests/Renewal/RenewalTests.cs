@@ -1,23 +1,18 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
-using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>A second publish keeps each node with its data, says what changes, and refuses what would lose messages.</summary>
-public sealed class RenewalTests : IDisposable
+public sealed class RenewalTests : FolderCase
 {
     private const string ThreeHosts = "hosts=10.0.0.1,10.0.0.2,10.0.0.3";
 
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Kinds => ["hosts", "compose", "kubernetes"];
 
-    private string Out => _folder["out"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Out => Folder["out"];
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -164,10 +159,10 @@ public sealed class RenewalTests : IDisposable
     public void A_new_Compose_folder_keeps_its_volumes_under_another_name()
     {
         new PlanPublisher(Out, "compose").Publish(Usual);
-        Directory.Move(Out, _folder["moved"]);
+        Directory.Move(Out, Folder["moved"]);
 
-        Assert.Contains("nothing changes", new PlanPublisher(_folder["moved"], "compose").Publish(Usual));
-        Assert.Contains("\nname: out\n", File.ReadAllText(_folder["moved/docker-compose.yml"]));
+        Assert.Contains("nothing changes", new PlanPublisher(Folder["moved"], "compose").Publish(Usual));
+        Assert.Contains("\nname: out\n", File.ReadAllText(Folder["moved/docker-compose.yml"]));
     }
 
     [Fact]
@@ -178,14 +173,14 @@ public sealed class RenewalTests : IDisposable
         first.EditRecord("projectIsPinned: true\n", "");
         first.Publish(Usual);
         Assert.DoesNotContain("\nname:", File.ReadAllText(Path.Combine(Out, "docker-compose.yml")));
-        Directory.Move(Out, _folder["moved"]);
-        var publisher = new PlanPublisher(_folder["moved"], "compose");
+        Directory.Move(Out, Folder["moved"]);
+        var publisher = new PlanPublisher(Folder["moved"], "compose");
 
         Assert.Contains("published as the Compose project out", publisher.Refusal(Usual));
         publisher.Publish(Usual, "compose-project=out");
         publisher.Publish(Usual);
 
-        Assert.Contains("\nname: out\n", File.ReadAllText(_folder["moved/docker-compose.yml"]));
+        Assert.Contains("\nname: out\n", File.ReadAllText(Folder["moved/docker-compose.yml"]));
         Assert.Contains("would be an empty cluster", publisher.Refusal(Usual, "compose-project=moved"));
     }
 

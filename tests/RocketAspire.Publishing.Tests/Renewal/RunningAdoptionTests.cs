@@ -1,14 +1,13 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>What running nodes report becomes a record without defaults, and a publish lists each value that it changes.</summary>
-public sealed class RunningAdoptionTests : IDisposable
+public sealed class RunningAdoptionTests : FolderCase
 {
     /// <summary>From the answer of a broker of Apache RocketMQ 4.7.0 on two processors, whose file had none of these.</summary>
     private const string DefaultsOf47 = "accessMessageInMemoryMaxRatio=40 bitMapLengthConsumeQueueExt=112 clientCallbackExecutorThreads=2 "
@@ -20,10 +19,6 @@ public sealed class RunningAdoptionTests : IDisposable
 
     private const string Place = "brokerClusterName=Shop brokerName=a brokerId=0 brokerRole=ASYNC_MASTER listenPort=10911 "
         + "brokerIP1=10.0.0.1 namesrvAddr=10.0.0.1:9876 storePathRootDir=/home/mq/store storePathCommitLog=/home/mq/store/commitlog";
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("4.7.0", DefaultsOf47, "")]
@@ -77,8 +72,8 @@ public sealed class RunningAdoptionTests : IDisposable
     {
         var adopted = Adopt(new(4, 7, 0), DefaultsOf47, null);
         var lines = RecordFile.Write(adopted.Record).Split('\n').Where(static line => !line.Contains("storePathCommitLog"));
-        File.WriteAllText(_folder[RecordFile.Name], string.Join('\n', lines));
-        var publisher = new PlanPublisher(_folder.Path, "hosts") { Hosts = "10.0.0.1" };
+        File.WriteAllText(Folder[RecordFile.Name], string.Join('\n', lines));
+        var publisher = new PlanPublisher(Folder.Path, "hosts") { Hosts = "10.0.0.1" };
 
         var refusal = Assert.Throws<RocketMQSettingException>(() => publisher.Publish(adopted.Plan));
 
@@ -89,8 +84,8 @@ public sealed class RunningAdoptionTests : IDisposable
     public void The_summary_lists_heaps_added_settings_with_their_reasons_and_the_defaults_of_a_new_release()
     {
         var adopted = Adopt(new(4, 7, 0), DefaultsOf47, "-Xms8g -Xmx8g");
-        File.WriteAllText(_folder[RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(_folder.Path, "hosts") { Hosts = "10.0.0.1" };
+        File.WriteAllText(Folder[RecordFile.Name], RecordFile.Write(adopted.Record));
+        var publisher = new PlanPublisher(Folder.Path, "hosts") { Hosts = "10.0.0.1" };
 
         var (first, upgrade) = (publisher.Publish(adopted.Plan), publisher.Publish(adopted.Plan, "image-tag=5.3.3"));
 
@@ -107,7 +102,7 @@ public sealed class RunningAdoptionTests : IDisposable
     [Fact]
     public void A_new_group_restarts_no_node_of_the_others()
     {
-        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var publisher = new PlanPublisher(Folder.Path, "hosts");
         publisher.Publish(PlanPublisher.Usual, "image-tag=5.3.3");
         publisher.Hosts += ",10.0.0.3";
 
@@ -120,17 +115,17 @@ public sealed class RunningAdoptionTests : IDisposable
     public void The_reported_home_reaches_the_installation_until_the_release_changes()
     {
         var adopted = Adopt(new(4, 7, 0), "rocketmqHome=/srv/rocketmq-4.7.0/", null);
-        File.WriteAllText(_folder[RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(_folder.Path, "hosts") { Hosts = "10.0.0.1" };
+        File.WriteAllText(Folder[RecordFile.Name], RecordFile.Write(adopted.Record));
+        var publisher = new PlanPublisher(Folder.Path, "hosts") { Hosts = "10.0.0.1" };
 
         publisher.Publish(adopted.Plan);
         publisher.Publish(adopted.Plan);
 
-        Assert.Contains("ROCKETMQ_HOME=/srv/rocketmq-4.7.0", File.ReadAllLines(_folder["10.0.0.1/rocketmq.env"]));
-        Assert.DoesNotContain("/opt/rocketmq", File.ReadAllText(_folder["README.md"]));
-        Assert.DoesNotContain("rocketmqHome", adopted.AppHostLines() + File.ReadAllText(_folder["10.0.0.1/conf/a.properties"]));
+        Assert.Contains("ROCKETMQ_HOME=/srv/rocketmq-4.7.0", File.ReadAllLines(Folder["10.0.0.1/rocketmq.env"]));
+        Assert.DoesNotContain("/opt/rocketmq", File.ReadAllText(Folder["README.md"]));
+        Assert.DoesNotContain("rocketmqHome", adopted.AppHostLines() + File.ReadAllText(Folder["10.0.0.1/conf/a.properties"]));
         publisher.Publish(adopted.Plan, "image-tag=4.9.8");
-        Assert.Contains("ROCKETMQ_HOME=/opt/rocketmq", File.ReadAllLines(_folder["10.0.0.1/rocketmq.env"]));
+        Assert.Contains("ROCKETMQ_HOME=/opt/rocketmq", File.ReadAllLines(Folder["10.0.0.1/rocketmq.env"]));
     }
 
     [Theory]

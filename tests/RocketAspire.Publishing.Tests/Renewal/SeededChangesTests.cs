@@ -1,17 +1,11 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>Random sequences of changes. Each publish is refused and changes no file, or keeps every node with its data.</summary>
-public sealed class SeededChangesTests : IDisposable
+public sealed class SeededChangesTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     public void No_sequence_separates_a_node_from_its_data(string kind) => Assert.True(Run(kind, seed: 1, steps: 12) > 0);
@@ -48,7 +42,7 @@ public sealed class SeededChangesTests : IDisposable
     /// <returns>The number of accepted changes.</returns>
     internal int Run(string kind, int seed, int steps)
     {
-        var (random, folder, plan, accepted) = (new Random(seed), _folder[$"{kind}{seed}"], PlanPublisher.Usual, 0);
+        var (random, folder, plan, accepted) = (new Random(seed), Folder[$"{kind}{seed}"], PlanPublisher.Usual, 0);
         var publisher = new PlanPublisher(folder, kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
         publisher.Publish(plan, seed % 2 == 0 ? [PlanPublisher.AsWithoutRecord] : []);
         if (seed % 2 == 0) publisher.ForgetRecord();

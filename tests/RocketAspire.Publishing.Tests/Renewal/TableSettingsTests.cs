@@ -1,21 +1,16 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>No publish makes a recorded broker read its offsets, topics, groups or accounts from another place.</summary>
-public sealed class TableSettingsTests : IDisposable
+public sealed class TableSettingsTests : FolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Kinds => ["hosts", "compose", "kubernetes"];
 
-    private string Out => _folder["out"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Out => Folder["out"];
 
     [Theory]
     [MemberData(nameof(Kinds))]

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Scenarios.Tests.Harness;
 using static RocketAspire.Scenarios.Tests.Harness.Clients;

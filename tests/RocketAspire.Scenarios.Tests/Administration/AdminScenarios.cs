@@ -1,11 +1,9 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Scenarios.Tests.Harness;
 
 namespace RocketAspire.Scenarios.Tests.Administration;
 
-/// <summary>What an operator does through <see cref="RocketMQAdmin"/>.</summary>
 internal static class AdminScenarios
 {
     [Scenario(DirectOnly = true)]
@@ -49,7 +47,7 @@ internal static class AdminScenarios
         Assert.Contains(group, (await scenario.Admin.Groups.ListAsync(scenario.Ct)).Select(static g => g.Name));
         Assert.Null(await scenario.Admin.Groups.GetConnectionsAsync(group, scenario.Ct));
 
-        var queue = new Protocol.Bodies.MessageQueue(topic, scenario.Cluster.BrokerName, 0);
+        var queue = new MessageQueue(topic, scenario.Cluster.BrokerName, 0);
         Assert.Equal(
             0,
             (await scenario.Admin.Groups.ResetOffsetsAsync(topic, group, DateTimeOffset.UnixEpoch, maySkip: true, scenario.Ct))[queue]

@@ -6,7 +6,6 @@ using RocketAspire.Tool.Commands;
 
 namespace RocketAspire.Scenarios.Tests.Administration;
 
-/// <summary>What an operator does with the command <c>rocketmq</c>.</summary>
 internal static class ToolScenarios
 {
     [Scenario(DirectOnly = true)]

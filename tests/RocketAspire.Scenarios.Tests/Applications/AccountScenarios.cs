@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Scenarios.Tests.Administration;
 using RocketAspire.Scenarios.Tests.Consumers;
 using RocketAspire.Scenarios.Tests.Harness;

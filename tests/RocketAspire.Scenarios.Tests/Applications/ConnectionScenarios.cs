@@ -1,6 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.Scenarios.Tests.Harness;
 using RocketAspire.TestSupport;
 using static RocketAspire.Scenarios.Tests.Harness.Clients;
@@ -27,7 +25,7 @@ internal static class ConnectionScenarios
             RouteInterval = TimeSpan.FromSeconds(1),
         });
         var inbox = await scenario.ConsumeAsync(options, static (message, _) =>
-            new(message.Number() == 0 && message.ReconsumeTimes == 0 ? ConsumeResult.RetryAfter(1) : ConsumeResult.Success));
+            new(message.Number() == 0 && message.ReconsumeTimes == 0 ? ConsumeResult.RetryAtLevel(1) : ConsumeResult.Success));
         await scenario.UntilAsync("the retry", () => inbox.All.Any(static message => message.ReconsumeTimes == 1));
         await inbox.NumbersAsync(0, 40);
         Assert.All(inbox.All, message =>

@@ -70,7 +70,7 @@ internal static class DeploymentScenarios
     {
         public ValueTask<ConsumeResult> HandleAsync(T payload, RocketMQReceivedMessage message, CancellationToken cancellationToken)
         {
-            if (message.ReconsumeTimes == 0 && message.QueueOffset % 2 == 0) return new(ConsumeResult.RetryAfter(1));
+            if (message.ReconsumeTimes == 0 && message.QueueOffset % 2 == 0) return new(ConsumeResult.RetryAtLevel(1));
             handled.Enqueue(payload);
             return new(ConsumeResult.Success);
         }

@@ -11,7 +11,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Applications;
 
-/// <summary>Dependency injection, settings and the health check.</summary>
 internal static class HostScenarios
 {
     [Scenario]

@@ -7,7 +7,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Applications;
 
-/// <summary>Objects as payloads, from a typed send to a typed handler.</summary>
 internal static class PayloadScenarios
 {
     private static readonly JsonPayloadSerializer SnakeCase =

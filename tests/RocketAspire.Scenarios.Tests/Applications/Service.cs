@@ -43,7 +43,6 @@ internal sealed class Service(IHost host, Scenario scenario) : IAsyncDisposable
         return service;
     }
 
-    /// <summary>Subscribes a consumer's settings to all messages of a topic.</summary>
     public static void Subscribe(RocketMQConsumerSettings settings, string group, string topic)
     {
         settings.Group = group;

@@ -4,12 +4,9 @@ using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Scenarios.Tests.Combinations;

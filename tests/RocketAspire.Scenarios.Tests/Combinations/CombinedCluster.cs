@@ -1,7 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Clusters.Readiness;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Scenarios.Tests.Harness;
 using RocketAspire.TestSupport;
 
@@ -23,8 +23,6 @@ internal abstract class CombinedCluster(Combination combination) : IAsyncDisposa
     public (string Remoting, string Grpc)? Proxy { get; private set; }
 
     public virtual TimeSpan Limit => TimeSpan.FromMinutes(1);
-
-    protected static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     protected string Folder => _folder.Path;
 

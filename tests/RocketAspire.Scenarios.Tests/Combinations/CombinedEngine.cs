@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Proxy;
 using RocketAspire.Scenarios.Tests.Harness;

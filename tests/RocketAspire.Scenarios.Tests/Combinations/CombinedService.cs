@@ -13,8 +13,6 @@ internal sealed class CombinedService(Combination combination, CombinedCluster c
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async Task RunAsync()
     {
         await cluster.StartAsync();

@@ -122,6 +122,6 @@ internal sealed class GrpcReceiver(string address, Combination combination, Time
             headers.Add("authorization", $"MQv2-HMAC-SHA1 Credential={account.AccessKey}, SignedHeaders=x-mq-date-time, Signature={hash}");
         }
 
-        return new(headers, DateTime.UtcNow + limit, TestContext.Current.CancellationToken);
+        return new(headers, DateTime.UtcNow + limit, Ct);
     }
 }

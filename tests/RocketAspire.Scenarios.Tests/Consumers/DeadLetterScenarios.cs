@@ -6,7 +6,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Consumers;
 
-/// <summary>The origin and the reason of dead letters.</summary>
 internal static class DeadLetterScenarios
 {
     [Scenario]

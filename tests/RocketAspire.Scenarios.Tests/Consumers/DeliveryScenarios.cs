@@ -5,7 +5,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Consumers;
 
-/// <summary>Filters, retries and handlers of <see cref="RocketMQConsumer"/>.</summary>
 internal static class DeliveryScenarios
 {
     /// <summary>A proxy's clients find a new retry topic only with their next query of routes.</summary>
@@ -74,7 +73,7 @@ internal static class DeliveryScenarios
         var options = await scenario.MemberAsync(topic) with { MaxReconsumeTimes = 2, RouteInterval = Soon };
         var producer = await scenario.ProducerAsync();
         var sent = await AtOnceAsync(10, i => producer.SendAsync(Message(topic, i) with { Tag = "a", Keys = ["k"] }, scenario.Ct));
-        var inbox = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAfter(1)));
+        var inbox = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAtLevel(1)));
         var dead = await DeadLettersAsync(scenario, options.Group, 10);
         Assert.Equal(sent.Select(static result => result.MessageId), dead.Select(static message => message.MessageId));
         Assert.All(inbox.All, message => Assert.Equal(

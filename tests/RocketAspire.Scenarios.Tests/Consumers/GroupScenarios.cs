@@ -6,7 +6,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Consumers;
 
-/// <summary>Members, queues and progress of a group.</summary>
 internal static class GroupScenarios
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);

@@ -90,7 +90,7 @@ internal static class PopScenarios
         {
             var topic = await scenario.TopicAsync(everywhere: true);
             var options = await PoppingAsync(scenario, topic) with { MaxReconsumeTimes = 2 };
-            var inbox = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAfter(1)));
+            var inbox = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAtLevel(1)));
             await scenario.SendNumbersAsync(await scenario.ProducerAsync(), topic, 0, 4);
             Assert.All(await DeadLetterScenarios.ReadAsync(scenario, options.Group, 4), dead => Assert.Equal(topic, dead.OriginalTopic));
             Assert.All(inbox.All, message => Assert.Equal(topic, message.Topic));
@@ -190,7 +190,7 @@ internal static class PopScenarios
             await (await scenario.ConsumeAsync(pop)).Consumer.DisposeAsync();
             await scenario.SendNumbersAsync(producer, topic, 0, 4);
             var first = await scenario.ConsumeAsync(
-                queues, static (message, _) => new(message.Number() == 3 ? ConsumeResult.RetryAfter(3) : ConsumeResult.Success));
+                queues, static (message, _) => new(message.Number() == 3 ? ConsumeResult.RetryAtLevel(3) : ConsumeResult.Success));
             await first.NumbersAsync(0, 4);
             await scenario.CaughtUpAsync(queues.Group, topic);
             await first.Consumer.DisposeAsync();

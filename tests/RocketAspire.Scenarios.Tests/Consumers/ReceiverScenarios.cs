@@ -49,7 +49,7 @@ internal static class ReceiverScenarios
                 Concurrency = 1,
                 InvisibleTime = 5 * Short,
             };
-            var handlers = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAfter(3)));
+            var handlers = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAtLevel(3)));
             await handlers.NumbersAsync(0, Count);
             await handlers.Consumer.DisposeAsync();
             await RetryEachAsync(attempt: 1);

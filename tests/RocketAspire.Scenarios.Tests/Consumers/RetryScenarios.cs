@@ -8,7 +8,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Consumers;
 
-/// <summary>The delays and limits of retries.</summary>
 internal static class RetryScenarios
 {
     // Apache's default levels would choose level 2, which lasts only 2 s in the scenarios' clusters.

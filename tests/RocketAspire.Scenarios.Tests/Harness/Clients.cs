@@ -4,7 +4,6 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Scenarios.Tests.Harness;
 
-/// <summary>The producers and consumers of an application. They have the default options, except for longer timeouts.</summary>
 internal static class Clients
 {
     public static RocketMQMessage Message(string topic, object body) =>
@@ -62,7 +61,6 @@ internal static class Clients
         return inbox;
     }
 
-    /// <summary>Starts a consumer of a new group, with the default options.</summary>
     public static async Task<Inbox> ConsumeAsync(this Scenario scenario, TopicSubscription subscription) =>
         await scenario.ConsumeAsync(await scenario.MemberAsync(subscription));
 

@@ -1,12 +1,10 @@
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting.Tls;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Scenarios.Tests.Harness;
 
-/// <summary>A running cluster as its clients see it.</summary>
 internal sealed record Cluster
 {
     /// <summary>Far more than a request needs on a quiet machine. With the client's 3 s, a busy machine would cause retries.</summary>
@@ -78,7 +76,6 @@ internal sealed record Cluster
         };
     }
 
-    /// <summary>A setting of the first master.</summary>
     public string? Setting(string key) => Settings.GetValueOrDefault(key);
 
     /// <summary>A numeric setting of the first master; 0 when it has none.</summary>

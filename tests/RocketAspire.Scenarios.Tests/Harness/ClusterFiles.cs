@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Scenarios.Tests.Harness;
@@ -12,7 +12,6 @@ internal sealed class ClusterFiles : IDisposable
     private readonly TemporaryFolder _folder;
     private readonly bool _isBefore5;
 
-    /// <param name="setup">What is switched on.</param>
     /// <param name="isBefore5">The brokers have the accounts of ACL 1.0 instead of the users of ACL 2.0.</param>
     public ClusterFiles(Setup setup, bool isBefore5)
     {

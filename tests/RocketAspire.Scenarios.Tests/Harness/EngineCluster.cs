@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.AclV2;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy;
@@ -11,9 +11,7 @@ using RocketAspire.Proxy.Access;
 namespace RocketAspire.Scenarios.Tests.Harness;
 
 /// <summary>The engine's nodes in this process.</summary>
-/// <param name="setup">What is switched on.</param>
 /// <param name="behaveLike">The release that the nodes behave like; null: the engine's own behaviour.</param>
-/// <param name="withProxy">Also starts a proxy with a remoting port.</param>
 internal sealed class EngineCluster(Setup setup, string? behaveLike, bool withProxy)
     : OwnCluster(new ClusterFiles(setup, isBefore5: behaveLike == "4.9"))
 {

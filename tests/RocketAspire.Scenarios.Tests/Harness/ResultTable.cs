@@ -42,7 +42,6 @@ internal sealed class ResultTable
 
     /// <summary>The failures, and the observations that differ from the column.</summary>
     /// <param name="column">The release that the cluster behaves like.</param>
-    /// <param name="outcomes">What the scenarios did.</param>
     /// <param name="isEngineDefault">The cluster is the engine without <c>behaveLike</c>.</param>
     public IEnumerable<string> Differences(string column, IReadOnlyCollection<Outcome> outcomes, bool isEngineDefault = false) =>
     [
@@ -66,7 +65,6 @@ internal sealed class ResultTable
         .. _cells.Keys.Select(static key => key.Row).Except(rows).Select(static row => $"{row}: no scenario has this name"),
     ];
 
-    /// <summary>Takes the observations. A scenario that failed loses its cell, so that the table never keeps an outdated result.</summary>
     public void Record(string column, IEnumerable<Outcome> outcomes)
     {
         _columns.Add(column);

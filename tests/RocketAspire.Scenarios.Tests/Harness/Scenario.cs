@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
@@ -39,7 +38,7 @@ internal sealed class Scenario : IAsyncDisposable
     public bool IsDirect { get; }
 
     /// <summary>The warnings of the scenario's clients, which a failure shows.</summary>
-    public WarningLog Log { get; } = new();
+    public LineLog Log { get; } = LineLog.OfWarnings();
 
     /// <summary>Always direct, as are <see cref="Admin"/> and <see cref="Sender"/>.</summary>
     public RocketMQConnection Connection { get; }
@@ -125,7 +124,6 @@ internal sealed class Scenario : IAsyncDisposable
         });
     }
 
-    /// <summary>Creates a group on all masters.</summary>
     public async Task<string> GroupAsync(Func<SubscriptionGroupConfig, SubscriptionGroupConfig>? change = null, string? name = null)
     {
         var config = new SubscriptionGroupConfig { GroupName = name ?? NewName() };
@@ -155,5 +153,4 @@ internal sealed class Scenario : IAsyncDisposable
     }
 }
 
-/// <summary>The cluster lacks what a scenario needs.</summary>
 internal sealed class NotApplicableException(string reason) : Exception(reason);

@@ -1,6 +1,5 @@
 namespace RocketAspire.Scenarios.Tests.Harness;
 
-/// <summary>The settings of the cluster that a scenario runs on.</summary>
 internal enum Setup
 {
     /// <summary>Two masters with Apache's defaults, except for sizes and times.</summary>

@@ -3,13 +3,10 @@ using System.Reflection;
 
 namespace RocketAspire.Scenarios.Tests.Harness;
 
-/// <summary>What one run of a scenario did.</summary>
 /// <param name="Observation">The text for the table; null when the scenario failed.</param>
 /// <param name="Failure">Why it failed, with the warnings of its clients.</param>
-/// <param name="Took">The time of the run.</param>
 internal sealed record Outcome(ScenarioMethod Method, string? Observation, string? Failure, TimeSpan Took);
 
-/// <summary>A method with <see cref="ScenarioAttribute"/>.</summary>
 internal sealed class ScenarioMethod(MethodInfo method)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);

@@ -4,7 +4,6 @@ using static RocketAspire.Scenarios.Tests.Harness.Clients;
 
 namespace RocketAspire.Scenarios.Tests.Producers;
 
-/// <summary>Messages whose ids the application sets.</summary>
 internal static class OwnIdScenarios
 {
     [Scenario]

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Polly;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Scenarios.Tests.Harness;
 using static RocketAspire.Scenarios.Tests.Harness.Clients;
 

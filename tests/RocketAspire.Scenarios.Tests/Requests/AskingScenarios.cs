@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -108,7 +109,7 @@ internal static class AskingScenarios
             async () => await RouteAsync() == (4, 3, PermName.Read));
 
         await scenario.DemandAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields());
-        await scenario.Connection.AskNameServersAsync(
+        await scenario.Connection.AskAnyNameServerAsync(
             () => RemotingCommand.CreateRequest(RequestCode.DeleteTopicInNamesrv, new TopicRequestHeader(topic).ToExtFields()),
             scenario.Ct
         );

@@ -13,14 +13,14 @@ internal static class ConsumerScenarios
     {
         var topic = await scenario.TopicAsync(queues: 2);
         var group = await scenario.GroupAsync();
-        Protocol.Bodies.MessageQueue[] queues = [new(topic, scenario.Cluster.BrokerName, 0), new(topic, scenario.Cluster.BrokerName, 1)];
+        MessageQueue[] queues = [new(topic, scenario.Cluster.BrokerName, 0), new(topic, scenario.Cluster.BrokerName, 1)];
         Assert.Equal(queues, await LockAsync("c1"));
         Assert.Empty(await LockAsync("c2"));
         await scenario.DemandAsync(RequestCode.UnlockBatchMq, null, new LockBatchBody(group, "c1", [queues[1]]).Encode());
         Assert.Equal([queues[1]], await LockAsync("c2"));
         Assert.Equal([queues[0]], await LockAsync("c1"));
 
-        async Task<IEnumerable<Protocol.Bodies.MessageQueue>> LockAsync(string client) =>
+        async Task<IEnumerable<MessageQueue>> LockAsync(string client) =>
             LockedQueuesBody
                 .Decode(
                     (await scenario.DemandAsync(RequestCode.LockBatchMq, null, new LockBatchBody(group, client, queues).Encode())).Body.Span

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Scenarios.Tests.Harness;

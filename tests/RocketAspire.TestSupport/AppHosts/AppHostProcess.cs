@@ -40,7 +40,6 @@ public sealed class AppHostProcess : IAsyncDisposable
         return new AppHostProcess(new RunningProgram(start.Stoppable()));
     }
 
-    /// <summary>Runs it to its end.</summary>
     public static async Task<(int Code, string Output, string Errors)> RunAsync(params string[] args)
     {
         await using var process = Start(args);

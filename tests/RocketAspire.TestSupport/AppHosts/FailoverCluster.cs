@@ -5,7 +5,7 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.TestSupport.Load;
 
 namespace RocketAspire.TestSupport.AppHosts;
@@ -13,7 +13,6 @@ namespace RocketAspire.TestSupport.AppHosts;
 /// <summary>A running cluster whose nodes are harmed by their resources' commands.</summary>
 public sealed class FailoverCluster : IAsyncDisposable
 {
-    /// <summary>The name of the cluster's resource.</summary>
     public const string Name = "rocketmq";
 
     /// <summary>Names a folder where the tests leave each node's log, so that a developer can examine a failure.</summary>
@@ -40,7 +39,7 @@ public sealed class FailoverCluster : IAsyncDisposable
 
     public CancellationToken Ct { get; }
 
-    public ClusterTopology Topology { get; }
+    internal ClusterTopology Topology { get; }
 
     public string DataPath { get; }
 
@@ -66,7 +65,7 @@ public sealed class FailoverCluster : IAsyncDisposable
         return cluster;
     }
 
-    public BrokerNode Broker(string name) => Topology.Brokers.Single(b => b.Name == name);
+    internal BrokerNode Broker(string name) => Topology.Brokers.Single(b => b.Name == name);
 
     /// <summary>Runs a command of a node's resource; it must be enabled and succeed.</summary>
     /// <returns>What it answers for programs; null for Aspire's own commands.</returns>
@@ -97,7 +96,6 @@ public sealed class FailoverCluster : IAsyncDisposable
             ? e.Snapshot
             : throw new InvalidOperationException($"{node} has no state");
 
-    /// <summary>Whether a node's command could be run now.</summary>
     public ResourceCommandState CommandState(string node, string command) => Snapshot(node).Commands.Single(c => c.Name == command).State;
 
     public async Task HealthyAsync(params string[] nodes)

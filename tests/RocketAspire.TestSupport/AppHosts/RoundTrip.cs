@@ -1,7 +1,5 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.TestSupport.AppHosts;
 

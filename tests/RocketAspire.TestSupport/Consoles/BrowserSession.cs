@@ -16,7 +16,6 @@ public sealed class BrowserSession : IAsyncDisposable
 
     public List<string> Errors { get; } = [];
 
-    /// <summary>The first page, which <see cref="StartAsync(Uri)"/> creates.</summary>
     public IPage Page { get; private set; } = null!;
 
     public static Task<BrowserSession> StartAsync(ConsoleProcess console) => StartAsync(console.Url);
@@ -124,7 +123,6 @@ public sealed class BrowserSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Stores a screenshot in artifacts/console.</summary>
     public static Task ScreenshotAsync(IPage page, string name, bool fullPage = true) =>
         page.ScreenshotAsync(new() { Path = Path.Combine(ConsoleProcess.Artifacts, name + ".png"), FullPage = fullPage });
 

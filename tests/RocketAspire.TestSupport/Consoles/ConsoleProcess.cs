@@ -56,7 +56,6 @@ public sealed class ConsoleProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs the console until it exits.</summary>
     public static async Task<(int Code, string Error)> RunAsync(params string[] args)
     {
         var (code, _, errors) = await RunningProgram.RunAsync(Command(args), StartLimit, TestContext.Current.CancellationToken);

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.TestSupport.Consoles;
 
-/// <summary>A request that a <see cref="LocalReceiver"/> got.</summary>
 public sealed record ReceivedRequest(Uri Url, IReadOnlyDictionary<string, string> Headers, string Body);
 
 /// <summary>A webhook or chat robot at a free port of this machine.</summary>
@@ -28,8 +27,6 @@ public sealed class LocalReceiver : IAsyncDisposable
     public string? ContentType { get; set; }
 
     /// <summary>The encoding of <see cref="Answer"/>, whatever the header says.</summary>
-    public Encoding Encoding { get; set; } = Encoding.UTF8;
-
     public static async Task<LocalReceiver> StartAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -49,7 +46,7 @@ public sealed class LocalReceiver : IAsyncDisposable
             );
             context.Response.StatusCode = receiver.Status;
             context.Response.ContentType = receiver.ContentType;
-            await context.Response.Body.WriteAsync(receiver.Encoding.GetBytes(receiver.Answer), context.RequestAborted);
+            await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(receiver.Answer), context.RequestAborted);
         });
         await receiver._app.StartAsync();
         return receiver;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.TestSupport.Consoles;
@@ -12,7 +11,6 @@ public sealed class MessagesData : IAsyncDisposable
     public const string Topic = "orders";
     public const string Script = "<script>document.title='run'</script>";
 
-    private readonly List<IAsyncDisposable> _clients = [];
     private readonly ConcurrentDictionary<string, int> _seen = new(StringComparer.Ordinal);
 
     private MessagesData(EmbeddedCluster cluster) => Cluster = cluster;
@@ -20,8 +18,6 @@ public sealed class MessagesData : IAsyncDisposable
     public EmbeddedCluster Cluster { get; }
 
     public RocketMQProducer Producer { get; private set; } = null!;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public static async Task<MessagesData> StartAsync()
     {
@@ -45,7 +41,7 @@ public sealed class MessagesData : IAsyncDisposable
         await Eventually.TrueAsync("a route to both brokers", async () =>
             (await cluster.Admin.GetRouteAsync(Topic, Ct))?.QueueDatas.Count == 2
         );
-        data.Producer = data.Keep(
+        data.Producer = cluster.Own(
             await RocketMQProducer.StartAsync(
                 cluster.Producer("shop") with
                 {
@@ -61,7 +57,7 @@ public sealed class MessagesData : IAsyncDisposable
 
     /// <summary>Starts a traced group whose handler fails a number of times per message.</summary>
     public async Task ConsumeAsync(string group, int failures = 0, string topic = Topic) =>
-        Keep(
+        Cluster.Own(
             await RocketMQConsumer.StartAsync(
                 Cluster.Consumer(topic, group) with
                 {
@@ -87,7 +83,7 @@ public sealed class MessagesData : IAsyncDisposable
     {
         var taken = new ConcurrentQueue<string>();
         var buried = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
-        Keep(await RocketMQConsumer.StartAsync(Cluster.Consumer(Topic, group), (message, _) =>
+        Cluster.Own(await RocketMQConsumer.StartAsync(Cluster.Consumer(Topic, group), (message, _) =>
         {
             if (buried.TryAdd(message.Keys[0], true)) return new(ConsumeResult.DeadLetter);
             taken.Enqueue(message.Keys[0]);
@@ -118,15 +114,5 @@ public sealed class MessagesData : IAsyncDisposable
         return taken;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var client in _clients) await client.DisposeAsync();
-        await Cluster.DisposeAsync();
-    }
-
-    private T Keep<T>(T client) where T : IAsyncDisposable
-    {
-        _clients.Add(client);
-        return client;
-    }
+    public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

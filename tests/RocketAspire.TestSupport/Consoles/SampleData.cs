@@ -1,10 +1,8 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.TestSupport.Consoles;
 
-/// <summary>A cluster with topics, messages and a consumer.</summary>
 public sealed class SampleData : IAsyncDisposable
 {
     public const string Topic = "orders";
@@ -27,8 +25,6 @@ public sealed class SampleData : IAsyncDisposable
     public string MessageId { get; private set; } = "";
 
     public string OffsetMessageId { get; private set; } = "";
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public static async Task<SampleData> StartAsync()
     {

@@ -11,8 +11,6 @@ public static class TroubleData
     /// <summary>The messages in <see cref="MessagesData.Topic"/>, all of which are dead letters of the group billing.</summary>
     public const int Orders = 16;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static async Task AddToAsync(MessagesData data)
     {
         var (cluster, groups) = (data.Cluster, data.Cluster.Admin.Groups);

@@ -4,7 +4,7 @@ namespace RocketAspire.TestSupport.Disks;
 /// Paths of a <see cref="PowerLossDevice"/>, which are spelled as on Linux. On Windows the store turns <c>/store</c> into
 /// <c>C:\store</c>, and the device takes both for the same folder.
 /// </summary>
-public static class DevicePath
+internal static class DevicePath
 {
     /// <summary>The path without a drive and with slashes.</summary>
     public static string Of(string path) =>

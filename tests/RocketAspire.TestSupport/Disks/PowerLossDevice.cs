@@ -10,7 +10,7 @@ namespace RocketAspire.TestSupport.Disks;
 /// or renamed since its folder's last flush is so or not, one by one; a cut of a file may be undone. A failed flush forgets
 /// what it should have written, as Linux does: the next one succeeds without it. Everything random comes from the seed.
 /// </remarks>
-public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
+internal sealed class PowerLossDevice(int seed = 0) : IStorageDevice
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _locks = [];
@@ -40,7 +40,6 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
     /// <summary>True lets a flush of the path fail.</summary>
     public Func<string, bool>? FailFlush { get; set; }
 
-    /// <summary>Which folders fail to sync.</summary>
     public Func<string, bool>? FailFolderFlush { get; set; }
 
     /// <summary>Called before a flush, outside all locks: may block as a slow disk does.</summary>
@@ -61,7 +60,6 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
         }
     }
 
-    /// <summary>Cuts the power now.</summary>
     public void PowerOff()
     {
         lock (_gate)
@@ -151,7 +149,6 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
         lock (_gate) return [.. _live.Files.Keys.Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>The files that were opened and not closed.</summary>
     public IReadOnlyList<string> OpenPaths()
     {
         lock (_gate) return [.. _open.Select(static file => file.Path)];

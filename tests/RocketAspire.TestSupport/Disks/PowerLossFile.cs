@@ -2,7 +2,6 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.TestSupport.Disks;
 
-/// <summary>A file of a <see cref="PowerLossDevice"/>, open.</summary>
 internal sealed class PowerLossFile(PowerLossDevice device, Node node) : IStorageFile
 {
     private bool _disposed;
@@ -42,11 +41,9 @@ internal sealed class PowerLossFile(PowerLossDevice device, Node node) : IStorag
     }
 }
 
-/// <summary>A lock taken on a <see cref="PowerLossDevice"/>.</summary>
 internal sealed class PowerLossLock(PowerLossDevice device, string path) : IDisposable
 {
     public void Dispose() => device.Unlock(path);
 }
 
-/// <summary>What a <see cref="PowerLossDevice"/> throws once its power is gone.</summary>
-public sealed class PoweredOffException() : IOException("The device has no power.");
+internal sealed class PoweredOffException() : IOException("The device has no power.");

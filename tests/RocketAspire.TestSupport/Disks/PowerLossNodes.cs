@@ -22,7 +22,6 @@ internal sealed class NameSpace
 }
 
 /// <param name="Path">Its folder is the one whose flush makes the change durable.</param>
-/// <param name="Apply">Makes the change.</param>
 internal sealed record NameChange(string Path, Action<NameSpace> Apply);
 
 /// <summary>A write, or (without bytes) a new length.</summary>

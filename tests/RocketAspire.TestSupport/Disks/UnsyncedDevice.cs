@@ -6,7 +6,7 @@ namespace RocketAspire.TestSupport.Disks;
 /// Real files, without waiting for the disk, whose speed no test's clock controls. Only a loss of power shows the difference, and
 /// <see cref="PowerLossDevice"/> tests that.
 /// </summary>
-public sealed class UnsyncedDevice : IStorageDevice
+internal sealed class UnsyncedDevice : IStorageDevice
 {
     private readonly IStorageDevice _files = new FileSystemDevice();
 

@@ -32,8 +32,6 @@ public sealed class ClientLoad : IAsyncDisposable
 
     public IReadOnlyCollection<string> Acknowledged => [.. _acknowledged.Keys];
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public static async Task<ClientLoad> StartAsync(string nameServers, string topic) =>
         new(await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "load" }, Ct), nameServers, topic);
 

@@ -1,14 +1,12 @@
 using System.Globalization;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.TestSupport.Load;
 
 /// <summary>Steps before and after a load, for clusters of processes and of containers.</summary>
 public static class ClusterChecks
 {
-    /// <summary>Creates the topic on the master or leader of each group.</summary>
     public static async Task CreateOnMastersAsync(this RocketMQAdmin admin, string topic, int queues, CancellationToken ct)
     {
         var config = new TopicConfig { TopicName = topic, ReadQueueNums = queues, WriteQueueNums = queues, Perm = PermName.ReadWrite };
@@ -16,12 +14,12 @@ public static class ClusterChecks
         foreach (var group in info.BrokerAddrTable.Values) await admin.CreateTopicAsync(group.BrokerAddrs[0], config, ct);
     }
 
-    public static async Task<long> LogEndAsync(this RocketMQAdmin admin, BrokerNode node, CancellationToken ct) =>
+    internal static async Task<long> LogEndAsync(this RocketMQAdmin admin, BrokerNode node, CancellationToken ct) =>
         long.Parse((await admin.GetBrokerRuntimeInfoAsync(node.Address, ct))["commitLogMaxOffset"], CultureInfo.InvariantCulture);
 
     /// <summary>Waits until all nodes of each group hold logs of one length, and compares them byte for byte.</summary>
     /// <param name="folder">The cluster's folder on this machine. In a container, a store has another path.</param>
-    public static async Task AssertLogsAgreeAsync(this RocketMQAdmin admin, ClusterTopology topology, string folder, CancellationToken ct)
+    internal static async Task AssertLogsAgreeAsync(this RocketMQAdmin admin, ClusterTopology topology, string folder, CancellationToken ct)
     {
         foreach (var group in topology.Brokers.GroupBy(static b => b.BrokerName, StringComparer.Ordinal))
         {

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.TestSupport.Load;
 
@@ -29,7 +29,7 @@ public sealed class Consumers : IAsyncDisposable
 
     public IReadOnlyDictionary<Place, string> Read => _read;
 
-    public static Consumers Start(ClusterTopology cluster, string topic, int queues)
+    internal static Consumers Start(ClusterTopology cluster, string topic, int queues)
     {
         var consumers = new Consumers(cluster, topic);
         foreach (var group in cluster.Brokers.GroupBy(b => b.BrokerName, StringComparer.Ordinal))

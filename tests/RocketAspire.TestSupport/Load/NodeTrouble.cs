@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.TestSupport.Load;
 

@@ -24,7 +24,6 @@ public sealed class Pace
         return condition();
     }, Limit);
 
-    /// <summary>The pause of a sender after one message.</summary>
     public Task PauseAsync(bool wasAcknowledged) =>
         Task.Delay(wasAcknowledged && Environment.TickCount64 < Volatile.Read(ref _fastUntil) ? QuickMs : SlowMs);
 }

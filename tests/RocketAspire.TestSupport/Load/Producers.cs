@@ -2,17 +2,13 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Remoting;
-using MessageQueue = RocketAspire.Client.MessageQueue;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.TestSupport.Load;
 
 /// <summary>Where an acknowledged message is, by its answer.</summary>
 public readonly record struct Place(string Broker, int Queue, long Offset);
 
-/// <summary>What was acknowledged.</summary>
 public sealed record Acknowledged(int Sender, int Number, string Text);
 
 /// <summary>
@@ -49,12 +45,9 @@ public sealed class Producers : IAsyncDisposable
         string.Join("; ", _failures.ToArray().OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Value} × {f.Key}"));
 
     /// <summary>Returns when each group has acknowledged messages.</summary>
-    /// <param name="cluster">Where to.</param>
     /// <param name="topic">It exists on each group.</param>
-    /// <param name="senders">How many send at a time.</param>
     /// <param name="least">So many messages each group acknowledges before this returns.</param>
-    /// <param name="ct">Ends the start.</param>
-    public static async Task<Producers> StartAsync(ClusterTopology cluster, string topic, int senders, int least, CancellationToken ct)
+    internal static async Task<Producers> StartAsync(ClusterTopology cluster, string topic, int senders, int least, CancellationToken ct)
     {
         var producers = new Producers(cluster.NameServerList, topic);
         await producers.RefreshRouteAsync(ct);

@@ -1,6 +1,5 @@
 namespace RocketAspire.TestSupport.Load;
 
-/// <summary>What must hold at the end, whatever happened in between.</summary>
 public static class Verdict
 {
     /// <summary>

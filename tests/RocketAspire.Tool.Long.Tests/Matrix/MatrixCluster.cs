@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Long.Tests.Matrix;

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;

@@ -34,8 +34,6 @@ internal sealed class MatrixRun(MatrixCluster cluster) : IAsyncDisposable
 
     public int Cells { get; private set; }
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>The first state that is checked afterwards must be healthy.</summary>
     public async Task PrepareAsync()
     {

@@ -41,8 +41,6 @@ internal sealed class MatrixSubjects(MatrixCluster cluster, int number)
     /// <summary>The id of a connected client of the group, if it has one.</summary>
     public string Client { get; set; } = "no-client";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQAdmin Admin => cluster.Admin;
 
     public async Task<MatrixSubjects> CreateAsync()

@@ -1,6 +1,6 @@
+using RocketAspire.Client;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -14,12 +14,10 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
     private readonly List<string> _startedByHand = [];
     private RocketMQTestServer _server = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
-        _server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Token);
-        await _server.CreateTopicAsync("Orders", 2, Token);
+        _server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        await _server.CreateTopicAsync("Orders", 2, Ct);
         await EngineDeployment.RecordAsync(_server, _folder);
     }
 
@@ -32,9 +30,9 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
     [Fact]
     public async Task Each_group_closes_what_the_other_takes_and_gets_its_permissions_back()
     {
-        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "Ledger", Order = true }, cancellationToken: Token);
-        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "Archive", Perm = PermName.Read }, cancellationToken: Token);
-        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "OnlyHere" }, ["broker-a"], Token);
+        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "Ledger", Order = true }, cancellationToken: Ct);
+        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "Archive", Perm = PermName.Read }, cancellationToken: Ct);
+        await _server.Admin.Topics.CreateOrUpdateAsync(new() { TopicName = "OnlyHere" }, ["broker-a"], Ct);
         var before = await PermissionsAsync();
         List<string> closed = [];
 
@@ -62,7 +60,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
     [Fact]
     public async Task The_command_says_that_a_restart_ends_writable_off()
     {
-        await _server.Admin.Brokers.SetWritableAsync("broker-b", false, Token);
+        await _server.Admin.Brokers.SetWritableAsync("broker-b", false, Ct);
 
         await RestartAsync(["broker-a"]);
 
@@ -86,7 +84,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
     public async Task An_interruption_while_the_master_is_stopped_starts_it_and_reopens_the_group()
     {
         var before = await PermissionsAsync();
-        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Ct);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => RestartAsync(["broker-a", "broker-b"], stopped: _ => interruption.CancelAsync(), interruption: interruption));
@@ -190,7 +188,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
             said?.Invoke(line);
         });
         restart.Named.AddRange(nodes);
-        return await restart.RunAsync(interruption?.Token ?? Token);
+        return await restart.RunAsync(interruption?.Token ?? Ct);
     }
 
     /// <summary>What producers see in the routes.</summary>
@@ -199,7 +197,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
         List<string> lines = [];
         foreach (var topic in (string[])["Orders", "Ledger", "Archive", "OnlyHere"])
         {
-            var route = await _server.Admin.GetRouteAsync(topic, Token);
+            var route = await _server.Admin.GetRouteAsync(topic, Ct);
             lines.AddRange(route?.QueueDatas.Select(one => $"{one.BrokerName} {topic} {one.Perm} {one.TopicSysFlag}") ?? []);
         }
 

@@ -31,25 +31,24 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
     /// <param name="hasUsers">A test server has its accounts without the setting that a record names.</param>
     public static async Task RecordAsync(RocketMQTestServer server, TemporaryFolder folder, bool hasUsers = false, string? revision = null)
     {
-        var token = TestContext.Current.CancellationToken;
         var port = new KeyValuePair<string, string>("listenPort", server.ConnectionString.Split(':')[1]);
         List<RecordedNode> nodes = [new("namesrv-1", "127.0.0.1", true, PropertiesFile.From([port]))];
         foreach (var broker in server.Brokers)
         {
-            var settings = (await server.Admin.Brokers.GetConfigAsync(broker.Address, token)).ToDictionary();
+            var settings = (await server.Admin.Brokers.GetConfigAsync(broker.Address, Ct)).ToDictionary();
             if (hasUsers) settings["authenticationEnabled"] = "true";
             nodes.Add(new(broker.Name, "127.0.0.1", false, PropertiesFile.From(settings)));
         }
 
         nodes = nodes.ConvertAll(node => node with { Revision = revision });
-        await File.WriteAllTextAsync(folder[RecordFile.Name], RecordFile.Write(new("engine", PublishTarget.Hosts, nodes)), token);
+        await File.WriteAllTextAsync(folder[RecordFile.Name], RecordFile.Write(new("engine", PublishTarget.Hosts, nodes)), Ct);
     }
 
     /// <summary>Stores an offset of Billing at the slave. A master in this process starts at once, so this waits for a reading.</summary>
     public async Task CommitAtSlaveAsync(long offset)
     {
         var slave = Record.Find("broker-a-s")!;
-        await server.Admin.Groups.SetOffsetAsync(slave.Address, "Orders", 0, "Billing", offset, TestContext.Current.CancellationToken);
+        await server.Admin.Groups.SetOffsetAsync(slave.Address, "Orders", 0, "Billing", offset, Ct);
         var before = _reached[slave.Name];
         await Eventually.TrueAsync("a reading of the slave", () => _reached[slave.Name] > before + 1);
     }

@@ -13,14 +13,12 @@ namespace RocketAspire.Tool.Tests.Deployments;
 /// <summary><c>doctor</c>, <c>verify</c> and <c>restart</c> on replicas of the engine, which as 5.5 copy no offsets.</summary>
 public sealed class EngineReplicationTests
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(1, 0)]
     [InlineData(0, 3)]
     public async Task The_doctor_passes_replicas_that_copy(int slaves, int peers)
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = slaves, DLedgerNodes = peers }, Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = slaves, DLedgerNodes = peers }, Ct);
         await ConsumeAsync(server);
 
         var run = await ToolRun.OfAsync(server, "doctor");
@@ -32,8 +30,8 @@ public sealed class EngineReplicationTests
     [Fact]
     public async Task The_doctor_guesses_no_settings_of_a_node_that_has_missed_only_its_first_request()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Token);
-        await server.WaitForLeaderAsync(cancellationToken: Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Ct);
+        await server.WaitForLeaderAsync(cancellationToken: Ct);
         server.Brokers.First(static one => !one.IsMaster).Requests.Refuse(ResponseCode.SystemBusy, 1, RequestCode.GetBrokerConfig);
 
         var run = await ToolRun.OfAsync(server, "doctor");
@@ -44,9 +42,9 @@ public sealed class EngineReplicationTests
     [Fact]
     public async Task As_5_5_the_test_message_of_verify_doesn_t_stop_the_copying_of_offsets()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.5" }, Token);
-        await server.CreateTopicAsync("Orders", 1, Token);
-        await server.CreateGroupAsync("Billing", cancellationToken: Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.5" }, Ct);
+        await server.CreateTopicAsync("Orders", 1, Ct);
+        await server.CreateGroupAsync("Billing", cancellationToken: Ct);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder);
 
@@ -54,21 +52,21 @@ public sealed class EngineReplicationTests
 
         Assert.Contains("has stored and delivered one", run.Output, StringComparison.Ordinal);
         var (master, slave) = (server.Brokers.Single(static one => one.IsMaster), server.Brokers.Single(static one => !one.IsMaster));
-        await server.Admin.Groups.SetOffsetAsync(master.Address, "Orders", 0, "Billing", 0, Token);
+        await server.Admin.Groups.SetOffsetAsync(master.Address, "Orders", 0, "Billing", 0, Ct);
         await using var connection = new RocketMQConnection(new() { NameServers = [server.ConnectionString] });
         await Eventually.TrueAsync("the slave's offset", async () =>
-            (await new BrokerQueries(connection, Token).OffsetsAsync(slave.Address)).ContainsKey(new("Billing", "Orders", 0)));
+            (await new BrokerQueries(connection, Ct).OffsetsAsync(slave.Address)).ContainsKey(new("Billing", "Orders", 0)));
     }
 
     [Fact]
     public async Task Verify_names_a_declared_account_that_is_missing()
     {
         await using var server = await RocketMQTestServer.StartAsync(
-            new() { AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Token);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Token);
+            new() { AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
+        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder, hasUsers: true);
-        await File.WriteAllTextAsync(folder[Publication.TopicsName], "accounts: [{name: billing}]", Token);
+        await File.WriteAllTextAsync(folder[Publication.TopicsName], "accounts: [{name: billing}]", Ct);
 
         var run = await ToolRun.OfAsync("verify", folder.Path, "--access-key", "root-account", "--secret-key", "root-secret");
 
@@ -79,8 +77,8 @@ public sealed class EngineReplicationTests
     [Fact]
     public async Task A_restart_stops_no_follower_of_an_idle_group_while_the_other_one_has_a_full_disk()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.3" }, Token);
-        await server.WaitForLeaderAsync(cancellationToken: Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.3" }, Ct);
+        await server.WaitForLeaderAsync(cancellationToken: Ct);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder);
         var followers = server.Brokers.Where(static one => !one.IsMaster).ToList();
@@ -89,7 +87,7 @@ public sealed class EngineReplicationTests
         var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
         var restart = new RollingRestart(deployment, options, new(TimeSpan.Zero), static _ => { }) { Named = { followers[1].Name } };
 
-        var stop = await Assert.ThrowsAsync<ToolException>(() => restart.RunAsync(Token));
+        var stop = await Assert.ThrowsAsync<ToolException>(() => restart.RunAsync(Ct));
 
         Assert.Contains($"{followers[0].Name} stores nothing: the broker's disk is full", stop.Message, StringComparison.Ordinal);
         Assert.Empty(deployment.Order);
@@ -98,14 +96,14 @@ public sealed class EngineReplicationTests
     [Fact]
     public async Task A_follower_that_cannot_save_a_new_term_reports_its_full_disk_until_it_has_room()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Token);
-        var leader = await server.WaitForLeaderAsync(cancellationToken: Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Ct);
+        var leader = await server.WaitForLeaderAsync(cancellationToken: Ct);
         var follower = server.Brokers.First(one => one != leader);
         await using var connection = new RocketMQConnection(new RocketMQClientOptions { NameServers = [server.ConnectionString] });
 
         follower.Disk.IsFull = true;
         await leader.KillAsync();
-        await leader.StartAsync(Token);
+        await leader.StartAsync(Ct);
 
         await Eventually.TrueAsync("the follower reports a problem", async () => await ProblemAsync() is not null);
         Assert.StartsWith("the broker's disk is full", await ProblemAsync(), StringComparison.Ordinal);
@@ -113,19 +111,19 @@ public sealed class EngineReplicationTests
         await Eventually.TrueAsync("the problem has ended", async () => await ProblemAsync() is null);
 
         async Task<string?> ProblemAsync() =>
-            (await new BrokerQueries(connection, Token).RuntimeAsync(follower.Address)).GetValueOrDefault(BrokerTroubles.Store);
+            (await new BrokerQueries(connection, Ct).RuntimeAsync(follower.Address)).GetValueOrDefault(BrokerTroubles.Store);
     }
 
     /// <summary>Gives the group Billing the offset 1 in Orders, after a pull.</summary>
     internal static async Task ConsumeAsync(RocketMQTestServer server)
     {
-        await server.CreateTopicAsync("Orders", 1, Token);
-        await server.CreateGroupAsync("Billing", cancellationToken: Token);
-        await server.SendAsync(new("Orders", "one"u8.ToArray()), Token);
-        var leader = await server.WaitForLeaderAsync(cancellationToken: Token);
+        await server.CreateTopicAsync("Orders", 1, Ct);
+        await server.CreateGroupAsync("Billing", cancellationToken: Ct);
+        await server.SendAsync(new("Orders", "one"u8.ToArray()), Ct);
+        var leader = await server.WaitForLeaderAsync(cancellationToken: Ct);
         await using var connection = new RocketMQConnection(new() { NameServers = [server.ConnectionString] });
         await new MessagePuller(connection, "Billing")
-            .PullAsync(leader.Address, new("Orders", "broker-a", 0), 0, 1, Eventually.Limit, cancellationToken: Token);
-        await server.Admin.Groups.SetOffsetAsync(leader.Address, "Orders", 0, "Billing", 1, Token);
+            .PullAsync(leader.Address, new("Orders", "broker-a", 0), 0, 1, Eventually.Limit, cancellationToken: Ct);
+        await server.Admin.Groups.SetOffsetAsync(leader.Address, "Orders", 0, "Billing", 1, Ct);
     }
 }

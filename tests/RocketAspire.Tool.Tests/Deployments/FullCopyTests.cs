@@ -1,54 +1,32 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Recovery;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Commands;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>Replicas whose logs end where their leader's does, and that still aren't full copies.</summary>
-public sealed class FullCopyTests : IAsyncLifetime
+public sealed class FullCopyTests : StubDeploymentCase
 {
-    private readonly TemporaryFolder _folder = new();
-    private readonly SkippingTime _time = new();
     private readonly long _nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-    private StubNodes _nodes = null!;
-    private StubDeployment _deployment = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
+    private StubStore Leader => Nodes.Stores["broker-a-n0"];
 
-    private StubStore Leader => _nodes.Stores["broker-a-n0"];
+    private StubStore First => Nodes.Stores["broker-a-n1"];
 
-    private StubStore First => _nodes.Stores["broker-a-n1"];
+    private StubStore Second => Nodes.Stores["broker-a-n2"];
 
-    private StubStore Second => _nodes.Stores["broker-a-n2"];
-
-    private RocketMQClientOptions Options => new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
-
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "compose", "--topology", "dledger", "--proxy", "false", "--output-path", _folder.Path);
-        var record = FormerFolder.Open(_folder.Path).Record!;
-        var withUsers = record.Nodes.Select(static node => node with { Settings = node.Settings.With("authenticationEnabled", "true") });
-        await File.WriteAllTextAsync(_folder[RecordFile.Name], RecordFile.Write(record with { Nodes = [.. withUsers] }), Token);
-        var folder = FormerFolder.Open(_folder.Path);
-        _nodes = new StubNodes(folder.Record!) { HandsOver = true };
-        await _nodes.StartAsync();
-        _deployment = new(folder, _nodes) { Restarted = static _ => { } };
+        await StartAsync();
+        Nodes.HandsOver = true;
         Leader.StoredAtMs = First.StoredAtMs = Second.StoredAtMs = _nowMs;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _deployment.Dispose();
-        await _nodes.DisposeAsync();
-        _folder.Dispose();
     }
 
     [Theory]
@@ -56,7 +34,7 @@ public sealed class FullCopyTests : IAsyncLifetime
     [InlineData("broker-a-n1")]
     public async Task A_node_without_the_start_of_the_log_fails(string node)
     {
-        _nodes.Stores[node].LogStart = 20;
+        Nodes.Stores[node].LogStart = 20;
 
         await AssertNeedsRebuildAsync(node, $"{node} lacks the start of the log");
     }
@@ -65,11 +43,11 @@ public sealed class FullCopyTests : IAsyncLifetime
     public async Task A_replica_that_gets_its_first_file_during_the_check_is_judged_by_that_file()
     {
         First.LogStart = 20;
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
         var group = cluster.ReplicasOf("broker-a")!;
         var empty = new Dictionary<string, string> { ["commitLogMinOffset"] = "-1", ["commitLogMaxOffset"] = "0" };
 
-        var faults = await new FullCopyCheck(cluster.Connection, Token)
+        var faults = await new FullCopyCheck(cluster.Connection, Ct)
             .RunAsync(group with { Copies = [group.Copies[0] with { Runtime = empty }] });
 
         Assert.Equal(["broker-a-n1"], Assert.Single(faults).Suspects);
@@ -81,7 +59,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         var expiredMs = _nowMs - (73 * TimeSpan.MillisecondsPerHour);
         Leader.StoredAtMs = First.StoredAtMs = Second.StoredAtMs = expiredMs;
         First.LogStart = 20;
-        foreach (var tables in _nodes.Tables.Values) tables.Topics["Emptied"] = 1;
+        foreach (var tables in Nodes.Tables.Values) tables.Topics["Emptied"] = 1;
         Leader.Queue = topic => topic == "Emptied" ? new(9, 9, -1) : new(0, 9, expiredMs);
         Second.Queue = Leader.Queue;
         First.Queue = static topic => topic == "Emptied" ? new(9, 9, -1) : new(0, 0, 0);
@@ -102,7 +80,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         if (isEngine) runtime["resetsSingleQueues"] = "true";
         var node = new ReplicaNode(new("slave", "127.0.0.1", PropertiesFile.Parse("commitLogSizeLimit=100"u8)), "", "", runtime);
 
-        Assert.Equal(expected, node.MayHaveDeleted(_nowMs, _time));
+        Assert.Equal(expected, node.MayHaveDeleted(_nowMs, Time));
     }
 
     [Fact]
@@ -121,7 +99,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         Leader.Queue = _ => new(0, 320, _nowMs);
         First.Queue = _ =>
         {
-            _time.Skip(QueueCheck.Limit);
+            Time.Skip(QueueCheck.Limit);
             return new(0, end, _nowMs - 1);
         };
 
@@ -150,7 +128,7 @@ public sealed class FullCopyTests : IAsyncLifetime
     [Fact]
     public async Task Each_node_is_asked_once_for_the_ranges_of_each_of_1000_topics()
     {
-        foreach (var tables in _nodes.Tables.Values)
+        foreach (var tables in Nodes.Tables.Values)
             for (var i = 1; i < 1000; i++) tables.Topics[$"Topic{i}"] = 1;
         Leader.Queue = First.Queue = Second.Queue = _ => new(0, 5, _nowMs);
 
@@ -163,7 +141,7 @@ public sealed class FullCopyTests : IAsyncLifetime
     [InlineData(462, true)]
     public async Task Only_an_offset_beyond_the_end_of_its_queue_fails_verify(long offset, bool fails)
     {
-        foreach (var tables in _nodes.Tables.Values) tables.Offsets[("Orders", "Billing")] = offset;
+        foreach (var tables in Nodes.Tables.Values) tables.Offsets[("Orders", "Billing")] = offset;
         Leader.Queue = _ => new(0, 437, _nowMs);
 
         var findings = (await ReportAsync()).StrictFindings;
@@ -176,7 +154,7 @@ public sealed class FullCopyTests : IAsyncLifetime
     [InlineData("broker-a-n2")]
     public async Task A_node_that_lacks_an_account_of_the_others_fails(string node)
     {
-        foreach (var (name, store) in _nodes.Stores) store.Users.Add(name == node ? "nodes-0a1b2c3d" : "billing");
+        foreach (var (name, store) in Nodes.Stores) store.Users.Add(name == node ? "nodes-0a1b2c3d" : "billing");
 
         await AssertNeedsRebuildAsync(node, $"{node} lacks 1 account (billing)");
     }
@@ -201,8 +179,8 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Equal(ToolExit.Failed, failure.ExitCode);
         Assert.Contains("broker-a-n0 keeps running, because broker-a-n1 lacks the start", failure.Message, StringComparison.Ordinal);
         Assert.Contains("broker-a-n2 lacks the start", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(["broker-a-n1"], _deployment.Order);
-        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+        Assert.Equal(["broker-a-n1"], Deployment.Order);
+        Assert.Equal("broker-a-n0", Nodes.Leaders["broker-a"]);
     }
 
     [Fact]
@@ -223,12 +201,12 @@ public sealed class FullCopyTests : IAsyncLifetime
     [InlineData("broker-a-n2", "broker-a-n0", "broker-a-n1")]
     public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_whole_log(string complete, params string[] partial)
     {
-        foreach (var node in partial) _nodes.Stores[node].LogStart = 20;
+        foreach (var node in partial) Nodes.Stores[node].LogStart = 20;
 
         await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
-        Assert.Equal(["broker-a-n0"], _deployment.Order);
-        Assert.Equal(complete, _nodes.Leaders["broker-a"]);
+        Assert.Equal(["broker-a-n0"], Deployment.Order);
+        Assert.Equal(complete, Nodes.Leaders["broker-a"]);
     }
 
     [Fact]
@@ -237,24 +215,24 @@ public sealed class FullCopyTests : IAsyncLifetime
         First.Runtime["timerOffsetBehind"] = "7";
         First.Queue = _ =>
         {
-            _time.Skip(Eventually.Limit);
+            Time.Skip(Eventually.Limit);
             return new(0, 7, _nowMs);
         };
 
         var stop = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
         Assert.Contains("has yet to read 7 timers", stop.Message, StringComparison.Ordinal);
-        Assert.Equal("broker-a-n0", _nodes.Leaders["broker-a"]);
+        Assert.Equal("broker-a-n0", Nodes.Leaders["broker-a"]);
     }
 
     [Fact]
     public async Task An_account_whose_secret_no_node_tells_fails_its_recovery()
     {
         Leader.Users.Add("billing");
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
         var target = cluster.Nodes.Single(static one => one.Name == "broker-a-n1");
 
-        var failures = await new AccountCopy(cluster, target, Token).RunAsync(Assert.Fail);
+        var failures = await new AccountCopy(cluster, target, Ct).RunAsync(Assert.Fail);
 
         Assert.StartsWith("broker-a-n0 doesn't tell the secret of billing", Assert.Single(failures));
     }
@@ -267,7 +245,7 @@ public sealed class FullCopyTests : IAsyncLifetime
 
         var failure = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
-        Assert.Equal("broker-a-n2", _nodes.Leaders["broker-a"]);
+        Assert.Equal("broker-a-n2", Nodes.Leaders["broker-a"]);
         Assert.StartsWith("0 started, 1 restarted, but broker-a-n1 lacks 1 account (billing)", failure.Message, StringComparison.Ordinal);
     }
 
@@ -276,9 +254,9 @@ public sealed class FullCopyTests : IAsyncLifetime
     {
         Leader.Users.Add("billing");
         Second.Users.Add("billing");
-        var address = _nodes.Addresses["broker-a-n1"];
-        _nodes.Addresses["broker-a-n1"] = StubCluster.UnusedAddress();
-        _deployment.Started = node => _nodes.Addresses[node] = address;
+        var address = Nodes.Addresses["broker-a-n1"];
+        Nodes.Addresses["broker-a-n1"] = StubCluster.UnusedAddress();
+        Deployment.Started = node => Nodes.Addresses[node] = address;
 
         Assert.StartsWith("1 started, 0 restarted; all nodes", await RestartAsync(), StringComparison.Ordinal);
 
@@ -302,7 +280,7 @@ public sealed class FullCopyTests : IAsyncLifetime
         var stop = await Assert.ThrowsAsync<ToolException>(() => RestartAsync(TimeSpan.Zero, "broker-a-n0"));
 
         Assert.Contains("broker-a-n0 doesn't tell its accounts", stop.Message, StringComparison.Ordinal);
-        Assert.Empty(_deployment.Order);
+        Assert.Empty(Deployment.Order);
     }
 
     [Theory]
@@ -310,14 +288,22 @@ public sealed class FullCopyTests : IAsyncLifetime
     [InlineData(false)]
     public async Task A_leader_keeps_running_when_a_node_without_its_accounts_could_follow_it(bool handsOver)
     {
-        _nodes.HandsOver = handsOver;
+        Nodes.HandsOver = handsOver;
         Leader.Users.Add("billing");
         if (!handsOver) Second.Users.Add("billing");
 
         var stop = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
 
         Assert.Contains("keeps running, because broker-a-n1 lacks 1 account (billing)", stop.Message, StringComparison.Ordinal);
-        Assert.Empty(_deployment.Order);
+        Assert.Empty(Deployment.Order);
+    }
+
+    private protected override async Task<FormerFolder> OpenAsync()
+    {
+        var record = FormerFolder.Open(Published).Record!;
+        var withUsers = record.Nodes.Select(static node => node with { Settings = node.Settings.With("authenticationEnabled", "true") });
+        await File.WriteAllTextAsync(Folder[RecordFile.Name], RecordFile.Write(record with { Nodes = [.. withUsers] }), Ct);
+        return FormerFolder.Open(Published);
     }
 
     private Task<string> RestartLeaderAsync() => RestartAsync("broker-a-n0");
@@ -326,9 +312,9 @@ public sealed class FullCopyTests : IAsyncLifetime
 
     private Task<string> RestartAsync(TimeSpan limit, params string[] named)
     {
-        var restart = new RollingRestart(_deployment, Options, new(limit), static _ => { });
+        var restart = new RollingRestart(Deployment, Options, new(limit), static _ => { });
         restart.Named.AddRange(named);
-        return DeploymentCommands.RestartAsync(restart, Token);
+        return DeploymentCommands.RestartAsync(restart, Ct);
     }
 
     private async Task AssertNeedsRebuildAsync(string node, string text)
@@ -338,12 +324,12 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Equal([node], faults.SelectMany(static fault => fault.Suspects).Distinct());
         Assert.Equal(DoctorSeverity.Fail, faults[0].Finding.Severity);
         Assert.Contains(text, faults[0].Finding.Message, StringComparison.Ordinal);
-        Assert.Contains($"rocketmq recover {RecoveryAdvice.Argument(_folder.Path)} {node}", faults[0].Finding.NextStep);
+        Assert.Contains(new RecoveryAdvice(node, Folder.Path).Recover, faults[0].Finding.NextStep);
     }
 
     private async Task<ReplicationReport> ReportAsync()
     {
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
-        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Connection, static _ => { }, Token);
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
+        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Connection, static _ => { }, Ct);
     }
 }

@@ -1,54 +1,32 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations.Replicas;
-using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>A master of Apache's controllers refuses sends from before an election until it is a slave.</summary>
-public sealed class HandoverTests : IAsyncLifetime
+public sealed class HandoverTests : StubDeploymentCase
 {
     private const string AllSteps = "set 1002, elect, demote, set 2";
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly SkippingTime _time = new();
     private readonly List<string> _said = [];
     private List<string> _unrepaired = [];
-    private StubNodes _nodes = null!;
     private StubControllers _controllers = null!;
-    private StubDeployment _deployment = null!;
     private string _master = "";
-
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    private RocketMQClientOptions Options => new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
 
     private string Steps => string.Join(", ", _controllers.Steps);
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "compose", "--topology", "controller", "--image-tag", "5.5.0", "--proxy", "false",
-            "--output-path", _folder.Path);
-        var folder = FormerFolder.Open(_folder.Path);
-        _nodes = new(folder.Record!);
-        _controllers = new(folder.Record!, _nodes);
-        _nodes.Requests = _controllers.RequestsOf;
-        await _nodes.StartAsync();
-        _deployment = new(folder, _nodes) { Restarted = static _ => { } };
-        _master = _nodes.Leaders["broker-a"];
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _deployment.Dispose();
-        await _nodes.DisposeAsync();
-        _folder.Dispose();
+        await PublishAsync("controller", "--image-tag", "5.5.0");
+        _controllers = new(Deployment.Record, Nodes);
+        Nodes.Requests = _controllers.RequestsOf;
+        await Nodes.StartAsync();
+        _master = Nodes.Leaders["broker-a"];
     }
 
     [Fact]
@@ -58,10 +36,10 @@ public sealed class HandoverTests : IAsyncLifetime
         _controllers.CopiedEnd = () => Interlocked.Increment(ref end);
         _controllers.Allows = step => step != "elect" || Interlocked.Read(ref end) == 100;
 
-        await RestartAsync([_master], Token);
+        await RestartAsync([_master], Ct);
 
         Assert.Equal(AllSteps, Steps);
-        Assert.Equal([_master], _deployment.Order);
+        Assert.Equal([_master], Deployment.Order);
     }
 
     [Fact]
@@ -69,11 +47,11 @@ public sealed class HandoverTests : IAsyncLifetime
     {
         _controllers.CopiedEnd = () =>
         {
-            _time.Skip(ReplicaCheck.CatchUpLimit);
+            Time.Skip(ReplicaCheck.CatchUpLimit);
             return 99;
         };
 
-        await RestartAsync([_master], Token);
+        await RestartAsync([_master], Ct);
 
         Assert.Equal("set 1002, set 2", Steps);
         Assert.Contains(_said, static line => line.Contains("hasn't copied the end of its master's log", StringComparison.Ordinal));
@@ -85,7 +63,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData("demote", AllSteps)]
     public async Task An_interrupted_handover_restores_the_setting_and_never_before_a_due_demotion(string during, string expected)
     {
-        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         _controllers.Allows = step =>
         {
             if (step == during) interruption.Cancel();
@@ -95,7 +73,7 @@ public sealed class HandoverTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RestartAsync([_master], interruption.Token));
 
         Assert.Equal(expected, Steps);
-        Assert.Empty(_deployment.Order);
+        Assert.Empty(Deployment.Order);
     }
 
     [Theory]
@@ -106,10 +84,10 @@ public sealed class HandoverTests : IAsyncLifetime
         _controllers.Changed[(_master, "minInSyncReplicas")] = "1003";
         if (hasElected) _controllers.Elect(2);
 
-        await RestartAsync([], Token);
+        await RestartAsync([], Ct);
 
         Assert.Equal(expected, Steps);
-        Assert.Empty(_deployment.Order);
+        Assert.Empty(Deployment.Order);
     }
 
     [Theory]
@@ -119,7 +97,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData("set 2", 1, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
     public async Task Controller_elect_removes_or_reports_its_fence_after_each_step(string? refused, int code, string steps, string text)
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
         _controllers.Allows = step => step != refused;
 
         var run = await ElectAsync();
@@ -131,9 +109,9 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task Controller_elect_refuses_a_replica_in_sync_that_lacks_the_start_of_the_log()
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
-        foreach (var store in _nodes.Stores.Values) store.StoredAtMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        _nodes.Stores["broker-a-n1"].LogStart = 20;
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
+        foreach (var store in Nodes.Stores.Values) store.StoredAtMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        Nodes.Stores["broker-a-n1"].LogStart = 20;
 
         (await ElectAsync()).Failed(1, "the master stays, because replica 2 lacks the start of the log");
 
@@ -143,9 +121,9 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task Controller_elect_refuses_a_replica_that_lacks_an_account()
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
         _controllers.Changed[(_master, "authenticationEnabled")] = "true";
-        _nodes.Stores[_master].Users.Add("billing");
+        Nodes.Stores[_master].Users.Add("billing");
 
         (await ElectAsync()).Failed(1, "the master stays, because replica 2 lacks 1 account (billing)");
 
@@ -155,10 +133,10 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task Controller_elect_replaces_a_master_that_answers_only_in_part_and_reads_no_timers()
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
         _controllers.Changed[(_master, "authenticationEnabled")] = "true";
-        _nodes.Stores[_master].UsersAnswer = ResponseCode.SystemBusy;
-        foreach (var store in _nodes.Stores.Values) store.Runtime["timerOffsetBehind"] = "7";
+        Nodes.Stores[_master].UsersAnswer = ResponseCode.SystemBusy;
+        foreach (var store in Nodes.Stores.Values) store.Runtime["timerOffsetBehind"] = "7";
 
         var run = await ElectAsync();
 
@@ -169,8 +147,8 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task Controller_elect_waits_until_the_replica_has_read_its_timers()
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
-        var (store, unread) = (_nodes.Stores["broker-a-n1"], 2);
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
+        var (store, unread) = (Nodes.Stores["broker-a-n1"], 2);
         store.Runtime["timerOffsetBehind"] = $"{unread}";
         store.Queue = topic =>
         {
@@ -186,7 +164,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task Both_masters_put_off_the_retries_of_pops_while_they_refuse_writes()
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
         _controllers.Changed[(_master, "reviveScanTime")] = "7000";
         _controllers.Changed[("broker-a-n1", "reviveScanTime")] = "9000";
         _controllers.Connections.AddRange([new("127.0.0.1:1", 100, 0, true, 0, 100), new("127.0.0.1:2", 100, 0, true, 0, 100)]);
@@ -202,9 +180,9 @@ public sealed class HandoverTests : IAsyncLifetime
     public async Task A_restart_ends_the_pause_of_the_new_master_only_when_that_has_replicas(bool joins, string lastStep)
     {
         _controllers.Changed[("broker-a-n1", "reviveScanTime")] = "9000";
-        _deployment.Restarted = _ => _controllers.Connections.Add(new("127.0.0.1:1", 100, 0, joins, 0, 100));
+        Deployment.Restarted = _ => _controllers.Connections.Add(new("127.0.0.1:1", 100, 0, joins, 0, 100));
 
-        await RestartAsync([_master], Token);
+        await RestartAsync([_master], Ct);
 
         Assert.Equal($"set -9000, {AllSteps}{lastStep}", Steps);
         Assert.Equal(joins ? 0 : 1, _unrepaired.Count);
@@ -218,10 +196,10 @@ public sealed class HandoverTests : IAsyncLifetime
     {
         const string Third = "broker-a-n2";
         var limit = TimeSpan.FromSeconds(30);
-        _nodes.Release = "V5_3_3";
+        Nodes.Release = "V5_3_3";
         var connections = _controllers.Connections;
         connections.AddRange([ConnectionOf(_master), ConnectionOf(Third)]);
-        _deployment.Restarted = node =>
+        Deployment.Restarted = node =>
         {
             if (node == _master) connections.RemoveAt(1);
             else if (helps) connections.Add(ConnectionOf(Third));
@@ -229,14 +207,14 @@ public sealed class HandoverTests : IAsyncLifetime
         _controllers.OutOfSync = () =>
         {
             if (connections.Count == 2) return [];
-            _time.Skip(limit / 2);
+            Time.Skip(limit / 2);
             return [Third];
         };
 
-        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Token, limit));
+        var failure = await Record.ExceptionAsync(() => RestartAsync([_master], Ct, limit));
 
         Assert.True(helps == failure is null, failure?.Message);
-        Assert.Equal([_master, Third], _deployment.Order);
+        Assert.Equal([_master, Third], Deployment.Order);
     }
 
     [Theory]
@@ -244,17 +222,17 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData(int.MaxValue, 1)]
     public async Task An_election_waits_for_the_third_replica_and_names_one_that_stays_out_of_sync(int looksBehind, int problems)
     {
-        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
-        var before = (await new RunningControllers(_deployment, cluster, Token).ReplicasAsync("broker-a"))!;
+        _controllers.AddressOf = node => Nodes.Addresses[node.Name];
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
+        var before = (await new RunningControllers(Deployment, cluster, Ct).ReplicasAsync("broker-a"))!;
         var looks = 0;
         _controllers.OutOfSync = () =>
         {
-            _time.Skip(TimeSpan.FromSeconds(10));
+            Time.Skip(TimeSpan.FromSeconds(10));
             return ++looks <= looksBehind ? ["broker-a-n2"] : [];
         };
 
-        var election = new MasterElection(cluster.Context(Token), _nodes.Addresses["namesrv-1"], "shop", before, before.InSync[1]);
+        var election = new MasterElection(cluster.Context(Ct), Nodes.Addresses["namesrv-1"], "shop", before, before.InSync[1]);
         var unfinished = await election.RunAsync();
 
         Assert.Equal(problems, unfinished.Count);
@@ -265,19 +243,19 @@ public sealed class HandoverTests : IAsyncLifetime
     public async Task A_restart_stops_a_master_that_it_can_t_fence_instead_of_electing_beside_it()
     {
         var unused = StubCluster.UnusedAddress();
-        _controllers.AddressOf = node => node.Name == _master ? unused : $"{_nodes.HostOf(node)}:{node.Port}";
+        _controllers.AddressOf = node => node.Name == _master ? unused : $"{Nodes.HostOf(node)}:{node.Port}";
 
-        await RestartAsync([_master], Token);
+        await RestartAsync([_master], Ct);
 
         Assert.Equal("", Steps);
-        Assert.Equal([_master], _deployment.Order);
+        Assert.Equal([_master], Deployment.Order);
     }
 
     [Fact]
     public async Task An_unreachable_master_only_causes_a_warning()
     {
         var unused = StubCluster.UnusedAddress();
-        _controllers.AddressOf = node => node.Name == _master ? unused : _nodes.Addresses[node.Name];
+        _controllers.AddressOf = node => node.Name == _master ? unused : Nodes.Addresses[node.Name];
 
         var run = await ElectAsync();
 
@@ -288,27 +266,27 @@ public sealed class HandoverTests : IAsyncLifetime
     [Fact]
     public async Task A_replica_that_copies_from_the_former_master_is_the_only_suspect_so_that_it_may_restart()
     {
-        _nodes.Release = "V5_3_3";
+        Nodes.Release = "V5_3_3";
         _controllers.Connections.Add(ConnectionOf("broker-a-n1"));
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
 
-        var faults = await new LogCheck(cluster.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
+        var faults = await new LogCheck(cluster.Connection, Ct).RunAsync(cluster.ReplicasOf("broker-a")!);
 
         Assert.Equal(["broker-a-n2"], Assert.Single(faults).Suspects);
     }
 
     private HaConnectionInfo ConnectionOf(string node) =>
-        new(_nodes.HostOf(_deployment.Record.Find(node)!) + ":40000", 100, 0, true, 0, 100);
+        new(Nodes.HostOf(Deployment.Record.Find(node)!) + ":40000", 100, 0, true, 0, 100);
 
     private Task<ToolRun> ElectAsync()
     {
-        var server = _nodes.Addresses["namesrv-1"];
+        var server = Nodes.Addresses["namesrv-1"];
         return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server);
     }
 
     private Task<int> RestartAsync(string[] named, CancellationToken token, TimeSpan? limit = null)
     {
-        var restart = new RollingRestart(_deployment, Options, new(limit ?? Eventually.Limit), _said.Add);
+        var restart = new RollingRestart(Deployment, Options, new(limit ?? Eventually.Limit), _said.Add);
         restart.Named.AddRange(named);
         _unrepaired = restart.Unrepaired;
         return restart.RunAsync(token);

@@ -1,5 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Production.Publishing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -8,12 +8,10 @@ namespace RocketAspire.Tool.Tests.Deployments;
 /// <summary>What the commands say while a recorded broker is gone.</summary>
 public sealed class MissingNodeTests
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task No_command_advises_the_start_of_a_master_without_its_store()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Token);
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder);
         await StopAsync(server, isMaster: true);
@@ -37,12 +35,12 @@ public sealed class MissingNodeTests
     public async Task Apply_serves_the_other_nodes_and_fails_when_an_unregistered_one_misses_accounts(string accounts, int exitCode)
     {
         await using var server = await RocketMQTestServer.StartAsync(
-            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Token);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Token);
+            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
+        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
         using var folder = new TemporaryFolder();
         await EngineDeployment.RecordAsync(server, folder, hasUsers: true);
         var file = folder[Publication.TopicsName];
-        await File.WriteAllTextAsync(file, "topics: [{name: Parcels}]\n" + accounts, Token);
+        await File.WriteAllTextAsync(file, "topics: [{name: Parcels}]\n" + accounts, Ct);
         await StopAsync(server, isMaster: false);
 
         var run = await ToolRun.OfAsync(server, "apply", file, "--access-key", "root-account", "--secret-key", "root-secret");
@@ -55,6 +53,6 @@ public sealed class MissingNodeTests
     private static async Task StopAsync(RocketMQTestServer server, bool isMaster)
     {
         await server.Brokers.Single(broker => broker.IsMaster == isMaster).StopAsync();
-        await Eventually.TrueAsync("one registered node", async () => (await server.Admin.Brokers.ListAsync(Token)).Count == 1);
+        await Eventually.TrueAsync("one registered node", async () => (await server.Admin.Brokers.ListAsync(Ct)).Count == 1);
     }
 }

@@ -12,8 +12,6 @@ public sealed class OffsetReturnTests
 {
     private static readonly OffsetKey Billing = new("Billing", "Orders", 0);
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <param name="readings">After a handover of the offset 10: <c>m</c> or <c>s</c> with an offset, or <c>away</c>.</param>
     [Theory]
     [InlineData("away s50 m10", 50L)]

@@ -16,16 +16,14 @@ public sealed class ProxyProbeTests : IDisposable
 
     public ProxyProbeTests() => _port.Start();
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => _port.Dispose();
 
     [Fact]
     public async Task A_server_that_sends_its_settings_passes()
     {
         var probe = ProbeAsync();
-        using var client = await _port.AcceptTcpClientAsync(Token);
-        await client.GetStream().WriteAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0, 0 }, Token);
+        using var client = await _port.AcceptTcpClientAsync(Ct);
+        await client.GetStream().WriteAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0, 0 }, Ct);
 
         Assert.Null(await probe);
     }
@@ -39,8 +37,8 @@ public sealed class ProxyProbeTests : IDisposable
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         using var certificate = X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
         var probe = ProbeAsync();
-        (await _port.AcceptTcpClientAsync(Token)).Dispose();
-        using var client = await _port.AcceptTcpClientAsync(Token);
+        (await _port.AcceptTcpClientAsync(Ct)).Dispose();
+        using var client = await _port.AcceptTcpClientAsync(Ct);
         await using var stream = new SslStream(client.GetStream());
 
         var refusal = await Record.ExceptionAsync(() => stream.AuthenticateAsServerAsync(certificate));
@@ -53,18 +51,18 @@ public sealed class ProxyProbeTests : IDisposable
     public async Task The_published_port_of_a_crashed_proxy_fails()
     {
         var probe = ProbeAsync();
-        (await _port.AcceptTcpClientAsync(Token)).Dispose();
-        (await _port.AcceptTcpClientAsync(Token)).Dispose();
+        (await _port.AcceptTcpClientAsync(Ct)).Dispose();
+        (await _port.AcceptTcpClientAsync(Ct)).Dispose();
 
         Assert.Contains("no gRPC server answers", await probe, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_frozen_proxy_fails() =>
-        Assert.Contains("silent for 1 s", await ProxyProbe.WhyNotAsync($"{_port.LocalEndpoint}", TimeSpan.FromSeconds(1), Token));
+        Assert.Contains("silent for 1 s", await ProxyProbe.WhyNotAsync($"{_port.LocalEndpoint}", TimeSpan.FromSeconds(1), Ct));
 
     [Fact]
-    public async Task A_closed_port_fails() => Assert.NotNull(await ProxyProbe.WhyNotAsync(StubCluster.UnusedAddress(), Token));
+    public async Task A_closed_port_fails() => Assert.NotNull(await ProxyProbe.WhyNotAsync(StubCluster.UnusedAddress(), Ct));
 
-    private Task<string?> ProbeAsync() => ProxyProbe.WhyNotAsync(_port.LocalEndpoint.ToString()!, Eventually.Limit, Token);
+    private Task<string?> ProbeAsync() => ProxyProbe.WhyNotAsync(_port.LocalEndpoint.ToString()!, Eventually.Limit, Ct);
 }

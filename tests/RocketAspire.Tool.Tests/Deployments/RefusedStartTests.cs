@@ -7,12 +7,8 @@ using RocketAspire.Tool.Tests.Recovery;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
-public sealed class RefusedStartTests : IDisposable
+public sealed class RefusedStartTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("hosts", "var/lib/rocketmq/private/broker-a.properties.verdict")]
     [InlineData("compose", "start-verdict")]
@@ -20,23 +16,22 @@ public sealed class RefusedStartTests : IDisposable
     public async Task Only_a_refusal_of_the_start_script_fails_and_it_names_the_folder(string kind, string file)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the node is a shell script");
-        var token = TestContext.Current.CancellationToken;
         string[] hosts = kind == "hosts" ? ["--hosts", "127.0.0.1,127.0.0.2"] : [];
-        await ToolRun.OfAsync(["publish", kind, .. hosts, "--output-path", _folder["out"]]);
+        await ToolRun.OfAsync(["publish", kind, .. hosts, "--output-path", Folder["out"]]);
         const string RunsHere = """until [ "$1" = sh ] || [ "$1" = env ]; do shift; done; HOME=${0%/*} "$@" """;
-        await File.WriteAllTextAsync(_folder["node"], RunsHere, token);
-        var prefix = kind == "hosts" ? _folder.Path : null;
-        using var deployment = Deployment.Open(_folder["out"], $"sh \"{_folder["node"]}\"", Eventually.Limit, prefix);
+        await File.WriteAllTextAsync(Folder["node"], RunsHere, Ct);
+        var prefix = kind == "hosts" ? Folder.Path : null;
+        using var deployment = Deployment.Open(Folder["out"], $"sh \"{Folder["node"]}\"", Eventually.Limit, prefix);
         var master = deployment.Record.Find("broker-a")!;
-        Directory.CreateDirectory(Path.GetDirectoryName(_folder[file])!);
+        Directory.CreateDirectory(Path.GetDirectoryName(Folder[file])!);
 
-        await deployment.DemandNotRefusedAsync(master, token);
-        await File.WriteAllTextAsync(_folder[file], "waiting: no answer yet\n", token);
-        await deployment.DemandNotRefusedAsync(master, token);
-        await File.WriteAllTextAsync(_folder[file], "refused: it is empty; run rocketmq recover FOLDER broker-a\n", token);
-        var refusal = await Assert.ThrowsAsync<ToolException>(() => deployment.DemandNotRefusedAsync(master, token));
+        await deployment.DemandNotRefusedAsync(master, Ct);
+        await File.WriteAllTextAsync(Folder[file], "waiting: no answer yet\n", Ct);
+        await deployment.DemandNotRefusedAsync(master, Ct);
+        await File.WriteAllTextAsync(Folder[file], "refused: it is empty; run rocketmq recover FOLDER broker-a\n", Ct);
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => deployment.DemandNotRefusedAsync(master, Ct));
 
-        Assert.Equal($"it is empty; run rocketmq recover {_folder["out"]} broker-a", refusal.Message.Replace("\"", ""));
+        Assert.Equal($"it is empty; run rocketmq recover {Folder["out"]} broker-a", refusal.Message.Replace("\"", ""));
     }
 
     [Theory]
@@ -45,11 +40,10 @@ public sealed class RefusedStartTests : IDisposable
     public async Task Compose_tries_the_offsets_repair_in_the_new_image_before_a_node_stops(string fastjson, bool isRefused)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
-        var token = TestContext.Current.CancellationToken;
-        await ToolRun.OfAsync("publish", "compose", "--image-tag", "5.5.0", "--output-path", _folder["out"]);
-        Directory.CreateDirectory(_folder["lib"]);
+        await ToolRun.OfAsync("publish", "compose", "--image-tag", "5.5.0", "--output-path", Folder["out"]);
+        Directory.CreateDirectory(Folder["lib"]);
         foreach (var jar in (string[])["rocketmq-broker-5.5.0", "fastjson2-" + fastjson])
-            await File.WriteAllTextAsync(_folder[$"lib/{jar}.jar"], "", token);
+            await File.WriteAllTextAsync(Folder[$"lib/{jar}.jar"], "", Ct);
         const string ImageWithoutJdk = """
             image=${0%/*}
             case "$*" in *--entrypoint*) ;; *) echo broker-a && exit ;; esac
@@ -57,10 +51,10 @@ public sealed class RefusedStartTests : IDisposable
             ln -s "$(command -v sed)" "$(command -v tail)" "$image"
             ROCKETMQ_HOME=$image JAVA_HOME= PATH=$image /bin/sh "$@"
             """;
-        await File.WriteAllTextAsync(_folder["engine"], ImageWithoutJdk, token);
-        using var deployment = Deployment.Open(_folder["out"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+        await File.WriteAllTextAsync(Folder["engine"], ImageWithoutJdk, Ct);
+        using var deployment = Deployment.Open(Folder["out"], $"sh \"{Folder["engine"]}\"", Eventually.Limit);
 
-        var failure = await Record.ExceptionAsync(() => deployment.PrepareAsync(token));
+        var failure = await Record.ExceptionAsync(() => deployment.PrepareAsync(Ct));
 
         Assert.Equal(isRefused, failure is not null);
         if (isRefused) Assert.Contains("there is no javac", failure!.Message, StringComparison.Ordinal);
@@ -72,17 +66,16 @@ public sealed class RefusedStartTests : IDisposable
     public async Task A_running_container_whose_start_script_lacks_the_guard_fails_verify(string kind)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
-        var token = TestContext.Current.CancellationToken;
-        await ToolRun.OfAsync("publish", kind, "--topology", "dledger", "--output-path", _folder["out"]);
-        await File.WriteAllTextAsync(_folder["engine"], """case "$*" in *a-n1* | *a-1*) echo old ;; *) echo guard_start ;; esac""", token);
-        using var deployment = Deployment.Open(_folder["out"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+        await ToolRun.OfAsync("publish", kind, "--topology", "dledger", "--output-path", Folder["out"]);
+        await File.WriteAllTextAsync(Folder["engine"], """case "$*" in *a-n1* | *a-1*) echo old ;; *) echo guard_start ;; esac""", Ct);
+        using var deployment = Deployment.Open(Folder["out"], $"sh \"{Folder["engine"]}\"", Eventually.Limit);
         await using var nodes = new StubNodes(deployment.Record);
         await nodes.StartAsync();
-        using var reached = new StubDeployment(deployment.Folder, nodes) { Restarted = static _ => { } };
+        using var reached = new StubDeployment(deployment.Folder, nodes);
         RocketMQClientOptions options = new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit };
-        await using var cluster = await RunningCluster.LookAsync(reached, options, token);
+        await using var cluster = await RunningCluster.LookAsync(reached, options, Ct);
 
-        var failure = Assert.Single(await new NodeFileChecks(cluster, deployment, token).RunAsync());
+        var failure = Assert.Single(await new NodeFileChecks(cluster, deployment, Ct).RunAsync());
 
         Assert.StartsWith("broker-a-n1 has old start scripts", failure.Message, StringComparison.Ordinal);
         Assert.EndsWith(" broker-a-n1", failure.NextStep, StringComparison.Ordinal);
@@ -92,16 +85,15 @@ public sealed class RefusedStartTests : IDisposable
     public async Task The_containers_of_a_renamed_Compose_folder_are_found()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
-        var token = TestContext.Current.CancellationToken;
-        await ToolRun.OfAsync("publish", "compose", "--output-path", _folder["new, too"]);
+        await ToolRun.OfAsync("publish", "compose", "--output-path", Folder["new, too"]);
         string[] lines = [Line("broker-a", "old, gone"), Line("broker-b", "new, too"), Line("setup", "old, gone")];
-        await File.WriteAllLinesAsync(_folder["engine"], ["cat <<'END'", .. lines, "END"], token);
-        using var deployment = Deployment.Open(_folder["new, too"], $"sh \"{_folder["engine"]}\"", Eventually.Limit);
+        await File.WriteAllLinesAsync(Folder["engine"], ["cat <<'END'", .. lines, "END"], Ct);
+        using var deployment = Deployment.Open(Folder["new, too"], $"sh \"{Folder["engine"]}\"", Eventually.Limit);
 
-        Assert.Equal([("broker-a", _folder["old, gone"])], await deployment.FindLostFoldersAsync(token));
+        Assert.Equal([("broker-a", Folder["old, gone"])], await deployment.FindLostFoldersAsync(Ct));
 
         string Line(string service, string folder) =>
-            $$"""{"Service":"{{service}}","Labels":"a=b,com.docker.compose.project.working_dir={{_folder[folder]}},c.d="}""";
+            $$"""{"Service":"{{service}}","Labels":"a=b,com.docker.compose.project.working_dir={{Folder[folder]}},c.d="}""";
     }
 
     [Fact]
@@ -109,7 +101,7 @@ public sealed class RefusedStartTests : IDisposable
     {
         await using var hosts = await StubHosts.StartAsync();
         await using var cluster = await hosts.LookAsync();
-        var checks = new NodeFileChecks(cluster, hosts.Deployment, TestContext.Current.CancellationToken);
+        var checks = new NodeFileChecks(cluster, hosts.Deployment, Ct);
         Assert.Empty(await checks.RunAsync());
 
         hosts.Write(StubHosts.Slave, "unchecked", "");
@@ -121,10 +113,9 @@ public sealed class RefusedStartTests : IDisposable
     public async Task A_host_whose_start_script_lacks_the_guard_or_is_unreadable_fails_verify()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the node is a shell script");
-        var token = TestContext.Current.CancellationToken;
         await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--proxy", "false",
-            "--port-offset", $"{FreePorts.Next() - 9876}", "--output-path", _folder["out"]);
-        var current = await File.ReadAllTextAsync(_folder["out/127.0.0.1/run-node.sh"], token);
+            "--port-offset", $"{FreePorts.Next() - 9876}", "--output-path", Folder["out"]);
+        var current = await File.ReadAllTextAsync(Folder["out/127.0.0.1/run-node.sh"], Ct);
         await InstallAsync("127.0.0.1", current);
 
         var unknown = Assert.Single(await FailuresAsync());
@@ -139,7 +130,7 @@ public sealed class RefusedStartTests : IDisposable
 
         async Task<IEnumerable<string>> FailuresAsync()
         {
-            var run = await ToolRun.OfAsync("verify", _folder["out"], "--with", "env", "--prefix", _folder["{host}"], "-o", "json");
+            var run = await ToolRun.OfAsync("verify", Folder["out"], "--with", "env", "--prefix", Folder["{host}"], "-o", "json");
             return run.Json.EnumerateArray().Select(static finding => finding.GetRawText())
                 .Where(static text => text.Contains("\"scripts\"", StringComparison.Ordinal))
                 .Where(static text => text.Contains("\"fail\"", StringComparison.Ordinal));
@@ -147,8 +138,8 @@ public sealed class RefusedStartTests : IDisposable
 
         Task InstallAsync(string host, string script)
         {
-            var programs = Directory.CreateDirectory(_folder[$"{host}/usr/local/lib/rocketmq"]);
-            return File.WriteAllTextAsync(Path.Combine(programs.FullName, "run-node.sh"), script, token);
+            var programs = Directory.CreateDirectory(Folder[$"{host}/usr/local/lib/rocketmq"]);
+            return File.WriteAllTextAsync(Path.Combine(programs.FullName, "run-node.sh"), script, Ct);
         }
     }
 }

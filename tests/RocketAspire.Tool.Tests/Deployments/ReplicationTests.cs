@@ -1,46 +1,29 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What <c>doctor</c> and <c>verify</c> find of a master and its slave.</summary>
-public sealed class ReplicationTests : IAsyncLifetime
+public sealed class ReplicationTests : StubDeploymentCase
 {
     private static readonly (string, string) Billing = ("Orders", "Billing");
     private static readonly (string, string) Audit = ("Orders", "Audit");
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly SkippingTime _time = new();
     private readonly List<string> _progress = [];
-    private StubNodes _nodes = null!;
 
-    private StubTables Master => _nodes.Tables["broker-a"];
+    private StubTables Master => Nodes.Tables["broker-a"];
 
-    private StubTables Slave => _nodes.Tables["broker-a-s"];
+    private StubTables Slave => Nodes.Tables["broker-a-s"];
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        await ToolRun.OfAsync("publish", "compose", "--topology", "2m-2s-sync", "--proxy", "false", "--output-path", _folder.Path);
-        _nodes = new StubNodes(FormerFolder.Open(_folder.Path).Record!)
-        {
-            HaStatus = static request =>
-                request.CreateResponse(0, body: new HaRuntimeInfo { Connections = [new("slave", 100, 0, true, 0, 100)] }.Encode()),
-        };
-        await _nodes.StartAsync();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _nodes.DisposeAsync();
-        _folder.Dispose();
+        await StartAsync("2m-2s-sync");
+        Nodes.HaStatus = static request =>
+            request.CreateResponse(0, body: new HaRuntimeInfo { Connections = [new("slave", 100, 0, true, 0, 100)] }.Encode());
     }
 
     [Fact]
@@ -100,7 +83,7 @@ public sealed class ReplicationTests : IAsyncLifetime
     [InlineData("V4_9_8", "from broker-a within")]
     public async Task A_slave_that_doesn_t_copy_fails_with_what_it_lacks_and_the_known_cause(string release, string cause)
     {
-        _nodes.Release = release;
+        Nodes.Release = release;
         // The slave has missed a reset of Audit.
         (Master.Offsets[Billing], Master.Offsets[Audit], Slave.Offsets[Audit]) = (42, 0, 9);
         (Master.Topics["Parcels"], Master.Groups["Audit"]) = (4, 3);
@@ -133,7 +116,7 @@ public sealed class ReplicationTests : IAsyncLifetime
     [Fact]
     public async Task A_master_with_less_than_its_slave_has_lost_messages()
     {
-        _nodes.Lagging["broker-a"] = true;
+        Nodes.Lagging["broker-a"] = true;
 
         var finding = Assert.Single((await ReportAsync()).StrictFindings);
 
@@ -145,24 +128,24 @@ public sealed class ReplicationTests : IAsyncLifetime
     public async Task A_master_is_asked_for_its_connections_only_when_its_release_knows_the_request()
     {
         var asked = 0;
-        _nodes.HaStatus = request =>
+        Nodes.HaStatus = request =>
         {
             asked++;
             return request.CreateResponse(0, body: new HaRuntimeInfo().Encode());
         };
-        _nodes.Release = "V4_7_0";
+        Nodes.Release = "V4_7_0";
         Assert.Empty((await ReportAsync()).Faults);
         Assert.Equal(0, asked);
 
-        _nodes.Release = "V5_3_3";
+        Nodes.Release = "V5_3_3";
         Assert.Equal("0 of 1 copies are in sync with broker-a", Assert.Single((await ReportAsync()).StrictFindings).Message);
     }
 
     [Fact]
     public async Task What_a_node_doesn_t_tell_is_a_warning_of_the_doctor_and_fails_verify()
     {
-        _nodes.Release = "V5_3_3";
-        _nodes.HaStatus = static request => request.CreateResponse(ResponseCode.SystemBusy, "busy");
+        Nodes.Release = "V5_3_3";
+        Nodes.HaStatus = static request => request.CreateResponse(ResponseCode.SystemBusy, "busy");
         Slave.Reading = static () => "busy";
 
         var report = await ReportAsync();
@@ -176,8 +159,8 @@ public sealed class ReplicationTests : IAsyncLifetime
     [Fact]
     public async Task A_master_that_refuses_its_offsets_fails_verify_and_one_without_the_request_for_connections_doesn_t()
     {
-        _nodes.Release = "V5_3_3";
-        _nodes.HaStatus = static request => request.CreateResponse(ResponseCode.RequestCodeNotSupported, "unknown request");
+        Nodes.Release = "V5_3_3";
+        Nodes.HaStatus = static request => request.CreateResponse(ResponseCode.RequestCodeNotSupported, "unknown request");
         Assert.Equal(DoctorSeverity.Ok, Assert.Single((await ReportAsync()).StrictFindings).Severity);
 
         Master.Reading = static () => "busy";
@@ -187,7 +170,7 @@ public sealed class ReplicationTests : IAsyncLifetime
     [Fact]
     public async Task Equal_offsets_on_5_5_0_pass_only_with_a_warning_of_its_defect()
     {
-        _nodes.Release = "V5_5_0";
+        Nodes.Release = "V5_5_0";
         Master.Offsets[Billing] = Slave.Offsets[Billing] = 42;
 
         var findings = (await ReportAsync()).StrictFindings.ToList();
@@ -199,31 +182,26 @@ public sealed class ReplicationTests : IAsyncLifetime
     [Fact]
     public async Task A_restart_doesn_t_stop_a_master_that_doesn_t_tell_whether_its_slave_is_connected()
     {
-        _nodes.Release = "V5_3_3";
-        _nodes.HaStatus = static request => request.CreateResponse(ResponseCode.SystemBusy, "busy");
-        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), _nodes) { Restarted = static _ => { } };
-        var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit };
-        var restart = new RollingRestart(deployment, options, new(TimeSpan.Zero), static _ => { }) { Named = { "broker-a" } };
+        Nodes.Release = "V5_3_3";
+        Nodes.HaStatus = static request => request.CreateResponse(ResponseCode.SystemBusy, "busy");
+        var restart = new RollingRestart(Deployment, Options, new(TimeSpan.Zero), static _ => { }) { Named = { "broker-a" } };
         // The first of the two masters is the only one that refuses.
-        _nodes.Connected["broker-b"] = true;
+        Nodes.Connected["broker-b"] = true;
 
-        var stop = await Assert.ThrowsAsync<ToolException>(() => restart.RunAsync(TestContext.Current.CancellationToken));
+        var stop = await Assert.ThrowsAsync<ToolException>(() => restart.RunAsync(Ct));
 
         Assert.Contains("it is unknown whether the copies of broker-a are connected", stop.Message, StringComparison.Ordinal);
-        Assert.Empty(deployment.Order);
+        Assert.Empty(Deployment.Order);
     }
 
     /// <summary>The first line of progress ends the wait.</summary>
     private async Task<ReplicationReport> ReportAsync()
     {
-        var token = TestContext.Current.CancellationToken;
-        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), _nodes) { Restarted = static _ => { } };
-        var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
-        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        await using var cluster = await RunningCluster.LookAsync(Deployment, Options, Ct);
         return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Connection, line =>
         {
             _progress.Add(line);
-            _time.Skip(CopyInterval.Longest);
-        }, token);
+            Time.Skip(CopyInterval.Longest);
+        }, Ct);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;

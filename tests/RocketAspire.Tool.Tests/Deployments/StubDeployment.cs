@@ -11,7 +11,7 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
 {
     public List<string> Order { get; } = [];
 
-    public required Action<string> Restarted { get; set; }
+    public Action<string> Restarted { get; set; } = static _ => { };
 
     public Action<string> Started { get; set; } = static _ => throw new InvalidOperationException("it runs");
 

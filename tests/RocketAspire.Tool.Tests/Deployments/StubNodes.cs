@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;

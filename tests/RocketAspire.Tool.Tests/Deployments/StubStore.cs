@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;

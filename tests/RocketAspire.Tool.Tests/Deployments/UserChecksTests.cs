@@ -1,7 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Verifying;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Tool.Tests.Deployments;
 

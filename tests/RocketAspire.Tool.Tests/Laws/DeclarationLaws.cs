@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 
@@ -7,8 +8,6 @@ namespace RocketAspire.Tool.Tests.Laws;
 public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private static readonly string[] ShopBrokers = ["broker-a", "broker-b"];
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     private RocketMQTestServer Server => clusters.Server;
 

@@ -11,8 +11,6 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
 {
     private const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     private RocketMQTestServer Server => clusters.Server;
 
     [Theory]

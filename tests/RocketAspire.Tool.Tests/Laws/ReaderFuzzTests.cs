@@ -42,8 +42,6 @@ public sealed class ReaderFuzzTests
 
     internal int Rounds { get; init; } = 60;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     [Fact]
     public void Merges_and_extension_keys_work_as_in_Compose()
     {

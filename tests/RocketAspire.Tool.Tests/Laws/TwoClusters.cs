@@ -3,7 +3,6 @@ using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Store.Devices;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -23,8 +22,6 @@ public sealed class TwoClusters : IAsyncLifetime
     public string Shop { get; private set; } = "";
 
     public string PaymentsAddress => _payments.Address.Text;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {

@@ -17,8 +17,6 @@ public sealed class DroppedRetriesTests : IAsyncLifetime
     private OperationContext _call = null!;
     private BrokerEndpoint _master = null!;
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

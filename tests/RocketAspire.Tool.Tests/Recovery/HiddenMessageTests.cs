@@ -1,7 +1,7 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Production.Recovery;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Tests.Deployments;
 using static RocketAspire.Tool.Tests.Recovery.StubHosts;
@@ -100,7 +100,7 @@ public sealed class HiddenMessageTests : IAsyncLifetime
     [InlineData("Idle", "V5_5_0", DoctorSeverity.Warn)]
     [InlineData("Idle", "V5_3_3", null)]
     [InlineData("Deleted", "V5_5_0", null)]
-    public async Task A_queue_that_both_lack_fails_unless_it_may_be_deleted(string old, string release, DoctorSeverity? expected)
+    internal async Task A_queue_that_both_lack_fails_unless_it_may_be_deleted(string old, string release, DoctorSeverity? expected)
     {
         LoseQueueOf(old, release);
 
@@ -241,6 +241,6 @@ public sealed class HiddenMessageTests : IAsyncLifetime
     private async Task<List<ReplicationFault>> FaultsAsync()
     {
         await using var cluster = await _hosts.LookAsync();
-        return await new FullCopyCheck(cluster.Connection, TestContext.Current.CancellationToken).RunAsync(cluster.ReplicasOf(Master)!);
+        return await new FullCopyCheck(cluster.Connection, Ct).RunAsync(cluster.ReplicasOf(Master)!);
     }
 }

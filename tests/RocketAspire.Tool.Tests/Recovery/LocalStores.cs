@@ -6,22 +6,18 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Recovery;
 
 /// <summary>Stores in a temporary folder, which the steps of a recovery reach with this machine's bash.</summary>
-internal sealed class LocalStores : IDisposable
+internal sealed class LocalStores : TemporaryFolderCase
 {
     public const int FileBytes = 8;
 
-    private readonly TemporaryFolder _folder = new();
-
     /// <summary>A path that a shell must quote.</summary>
-    public string this[string path] => _folder["the nodes' data/" + path];
+    public string this[string path] => Folder["the nodes' data/" + path];
 
     /// <summary>Whether the nodes form a DLedger group, with their names as ids.</summary>
     public bool UsesDLedger { get; set; }
 
     /// <summary>Runs the steps of the stores that are opened from now on.</summary>
     public string[] Shell { get; set; } = ["bash", "-s"];
-
-    public void Dispose() => _folder.Dispose();
 
     /// <summary>Each call stands for another run of the command.</summary>
     /// <param name="name">The node <c>master</c> has that role, and each other one is a slave.</param>
@@ -37,7 +33,7 @@ internal sealed class LocalStores : IDisposable
             ["dLegerSelfId"] = name,
         };
         var node = new RecordedNode(name, "host", IsNameServer: false, PropertiesFile.From(settings));
-        return new(node, new(new([.. Shell], Eventually.Limit), "host"), others, TestContext.Current.CancellationToken);
+        return new(node, new(new([.. Shell], Eventually.Limit), "host"), others, Ct);
     }
 
     public void Write(string path, string text)

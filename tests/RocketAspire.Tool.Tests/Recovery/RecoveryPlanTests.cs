@@ -10,8 +10,6 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
 
     private StubHosts _hosts = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _hosts = await StartAsync();
@@ -105,7 +103,7 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     public async Task A_restart_starts_the_master_only_with_a_store()
     {
         await using var cluster = await _hosts.LookAsync();
-        Task CheckAsync() => EmptyMasters.DemandNoneAsync(_hosts.Deployment, cluster, Assert.Fail, Token);
+        Task CheckAsync() => EmptyMasters.DemandNoneAsync(_hosts.Deployment, cluster, Assert.Fail, Ct);
 
         var refusal = await Assert.ThrowsAsync<ToolException>(CheckAsync);
         Assert.EndsWith($"run rocketmq recover {_hosts.Published} broker-a", refusal.Message);

@@ -24,8 +24,6 @@ internal sealed class StubHosts : IAsyncDisposable
 
     public string Published => _folder["out"];
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     /// <param name="change">Edits the record before the nodes start.</param>
     public static async Task<StubHosts> StartAsync(Func<ClusterRecord, ClusterRecord>? change = null, string release = "5.5.0")
     {
@@ -36,12 +34,12 @@ internal sealed class StubHosts : IAsyncDisposable
             "--accounts", "false", "--output-path", hosts.Published);
         var record = FormerFolder.Open(hosts.Published).Record!;
         var text = RecordFile.Write(change?.Invoke(record) ?? record);
-        await File.WriteAllTextAsync(Path.Combine(hosts.Published, RecordFile.Name), text, Token);
+        await File.WriteAllTextAsync(Path.Combine(hosts.Published, RecordFile.Name), text, Ct);
 
         var folder = FormerFolder.Open(hosts.Published);
         hosts.Nodes = new(folder.Record!);
         await hosts.Nodes.StartAsync();
-        hosts.Deployment = new(folder, hosts.Nodes) { Restarted = static _ => { }, Started = static _ => { }, Stores = hosts._folder.Path };
+        hosts.Deployment = new(folder, hosts.Nodes) { Started = static _ => { }, Stores = hosts._folder.Path };
         hosts.WriteStore(Slave, 'a', LogEnd);
         return hosts;
     }
@@ -72,7 +70,7 @@ internal sealed class StubHosts : IAsyncDisposable
     public ClusterWatch Watch()
     {
         var wait = new LimitedWait(Eventually.Limit, TimeProvider.System);
-        return new(Deployment, new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit }, wait, static _ => { }, Token);
+        return new(Deployment, new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit }, wait, static _ => { }, Ct);
     }
 
     public Task<RunningCluster> LookAsync() => Watch().LookAsync();
@@ -83,7 +81,7 @@ internal sealed class StubHosts : IAsyncDisposable
     public async Task<RecoveryPlan> PlanAsync(RecoveryTargets targets)
     {
         await using var cluster = await LookAsync();
-        return await new RecoveryPlanner(Deployment, cluster, static _ => { }, Token).PlanAsync(targets);
+        return await new RecoveryPlanner(Deployment, cluster, static _ => { }, Ct).PlanAsync(targets);
     }
 
     /// <returns>Why the plan for a node is refused.</returns>

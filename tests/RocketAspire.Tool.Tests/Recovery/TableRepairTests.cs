@@ -10,8 +10,6 @@ public sealed class TableRepairTests : IDisposable
 {
     private readonly LocalStores _stores = new();
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public void Dispose() => _stores.Dispose();
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class TimerCatchUpTests
         await using var cluster = await hosts.LookAsync();
 
         var wait = new LimitedWait(TimeSpan.FromMinutes(1), time);
-        var catchUp = new TimerCatchUp(cluster.Connection, wait, TestContext.Current.CancellationToken);
+        var catchUp = new TimerCatchUp(cluster.Connection, wait, Ct);
         await catchUp.AwaitAsync(cluster.ReplicasOf(Master)!.Copies);
     }
 }

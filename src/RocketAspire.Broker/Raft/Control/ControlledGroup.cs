@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Raft.Control;
@@ -54,7 +53,6 @@ internal sealed class ControlledGroup(RaftReplication raft, RaftGroupOptions opt
         };
     }
 
-    /// <summary>Transfers leadership to the peer.</summary>
     /// <returns>The new master's term; null when it didn't take over in time.</returns>
     public async Task<int?> HandOverAsync(RaftPeer to, CancellationToken cancellationToken)
     {

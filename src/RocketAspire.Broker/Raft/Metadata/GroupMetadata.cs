@@ -9,11 +9,10 @@ using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Raft.Metadata;
 
-/// <param name="ConfigDirectory">Where the tables are kept.</param>
 /// <param name="CommitTimeout">After so long without a majority a change is answered as uncertain.</param>
 /// <param name="SaveInterval">How often changed tables are saved; what was committed since is read from the log again.</param>
 /// <param name="MaxRecordBytes">Most that the body of one record of the internal topic takes.</param>
-public sealed record MetadataOptions(string ConfigDirectory, TimeSpan CommitTimeout, TimeSpan SaveInterval, int MaxRecordBytes)
+internal sealed record MetadataOptions(string ConfigDirectory, TimeSpan CommitTimeout, TimeSpan SaveInterval, int MaxRecordBytes)
 {
     private const int MostRecordBytes = 256 * 1024;
 
@@ -40,7 +39,7 @@ public sealed record MetadataOptions(string ConfigDirectory, TimeSpan CommitTime
 /// Topics, groups and offsets of a DLedger group. They are records of an internal topic, applied when committed. The tables on disk are a
 /// projection of the log: they may lag behind it, but never diverge from it.
 /// </summary>
-public sealed class GroupMetadata : IRaftTables, IAsyncDisposable
+internal sealed class GroupMetadata : IRaftTables, IAsyncDisposable
 {
     private readonly MessageStore _store;
     private readonly MetadataTables _tables;
@@ -86,7 +85,6 @@ public sealed class GroupMetadata : IRaftTables, IAsyncDisposable
         );
     }
 
-    /// <summary>Make changes of the tables durable.</summary>
     public TableCommits Commits => _log.Commits;
 
     /// <summary>The committed tables, which the broker registers with the name servers.</summary>

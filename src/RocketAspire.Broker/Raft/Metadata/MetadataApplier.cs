@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
@@ -19,9 +20,8 @@ internal sealed class MetadataApplier : IAsyncDisposable
     private readonly MessageStore _store;
     private readonly MetadataTables _tables;
     private readonly Action<long> _applied;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly AsyncSignal _signal = new();
+    private readonly WakeSignal _signal;
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
 
@@ -38,7 +38,7 @@ internal sealed class MetadataApplier : IAsyncDisposable
         _store = store;
         _tables = tables;
         _applied = applied;
-        _time = time;
+        _signal = new(time);
         _logger = logger;
     }
 
@@ -88,10 +88,9 @@ internal sealed class MetadataApplier : IAsyncDisposable
     {
         while (!_stop.IsCancellationRequested)
         {
-            _signal.Reset();
             Step();
             var pause = _anyWaits ? LookAgain : _problem is null ? Timeout.InfiniteTimeSpan : RetryInterval;
-            await _signal.WaitAsync(pause, _time, _stop.Token).ConfigureAwait(false);
+            await _signal.WaitAsync(pause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Broker.Raft.Metadata;
 
-/// <summary>The log messages of the group's metadata.</summary>
 internal static partial class MetadataEvents
 {
     [LoggerMessage(500, LogLevel.Error, "config/{File} is passed over: {Reason}")]

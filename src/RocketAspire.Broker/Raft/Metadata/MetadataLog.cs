@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Raft.Metadata;
@@ -46,7 +45,6 @@ internal sealed class MetadataLog : IDisposable
     private int _proposing;
     private int _delaying;
 
-    /// <param name="tables">Live and committed.</param>
     /// <param name="maxRecordBytes">A change that would take more is several records.</param>
     /// <param name="commitTimeout">How long callers wait for a majority.</param>
     public MetadataLog(

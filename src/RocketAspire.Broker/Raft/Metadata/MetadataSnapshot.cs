@@ -9,7 +9,7 @@ namespace RocketAspire.Broker.Raft.Metadata;
 /// <param name="Next">Queue offset of the first record that is not in the tables.</param>
 /// <param name="CoveredTo">Physical offset: every record of the internal topic before it is in the tables.</param>
 /// <param name="Tables">One for each table, with its file's name and content.</param>
-public sealed record MetadataSnapshot(long Next, long CoveredTo, IReadOnlyList<TableCopy> Tables)
+internal sealed record MetadataSnapshot(long Next, long CoveredTo, IReadOnlyList<TableCopy> Tables)
 {
     // int32 magic "RAMD" | int32 format | int64 next | int64 coveredTo | int32 length of the bundle | deflated TableBundle | int32 CRC-32
     // of all before

@@ -37,7 +37,6 @@ internal sealed class MetadataTables
     /// <summary>Raised with a leader's id when this node begins to miss that leader's offsets.</summary>
     public event Action<string>? OffsetsMissed;
 
-    /// <summary>This node's id in its group.</summary>
     public string SelfId { get; init; } = "";
 
     public ReplicatedTables Live { get; }
@@ -120,7 +119,6 @@ internal sealed class MetadataTables
         lock (_gate) (_next, _coveredTo) = (next, coveredTo);
     }
 
-    /// <summary>Takes over what was saved here.</summary>
     /// <exception cref="FormatException">A table can't be read.</exception>
     public void Load(MetadataSnapshot snapshot)
     {
@@ -128,7 +126,6 @@ internal sealed class MetadataTables
         lock (_gate) _unsaved.Clear();
     }
 
-    /// <summary>Takes other tables over.</summary>
     /// <exception cref="FormatException">A table can't be read.</exception>
     public void Install(MetadataSnapshot snapshot)
     {
@@ -148,7 +145,6 @@ internal sealed class MetadataTables
         }
     }
 
-    /// <summary>The committed tables as they are now.</summary>
     public MetadataSnapshot Snapshot()
     {
         lock (_gate) return new(_next, _coveredTo, [.. Committed.All.Select(CopyOf)]);
@@ -171,7 +167,6 @@ internal sealed class MetadataTables
         lock (_gate) _unsaved.UnionWith(names);
     }
 
-    /// <summary>Some table changed since it was saved.</summary>
     public bool HasUnsaved
     {
         get

@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Clusters.Doctor.Checks;

@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 

@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Clusters.Doctor.Checks;

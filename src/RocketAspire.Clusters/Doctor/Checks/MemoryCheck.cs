@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 

@@ -1,8 +1,6 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
@@ -15,16 +13,20 @@ internal static class RegistrationCheck
     private static readonly string MissingSlave =
         "start the slave that is missing; if it has lost its store, " + new RecoveryAdvice("the slave's name").Rebuild;
 
-    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
-        Bad(facts)
-            .OrOk(
-                Name,
-                facts.NameServers.Count(n => n.RegisteredBrokers is not null),
-                $"{DoctorChecks.Count(facts.Brokers.Length, "broker")} known to "
-                    + $"{DoctorChecks.Count(facts.NameServers.Count(n => n.RegisteredBrokers is not null), "name server")}, "
-                    + "each with its number and "
-                    + "address"
-            );
+    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts)
+    {
+        var nameServers = facts.NameServers.Count(static n => n.RegisteredBrokers is not null);
+        var text = $"{DoctorChecks.Count(facts.Brokers.Length, "broker")} known to {DoctorChecks.Count(nameServers, "name server")}, "
+            + "each with its number and address";
+        var knowsAllGroups = facts.IsGenerated || facts.ExpectedGroups.Count > 0;
+        if (!knowsAllGroups)
+        {
+            var groups = facts.Brokers.Select(static b => b.Node.BrokerName).Distinct();
+            text += $"; they form {string.Join(", ", groups)}, and a stopped group would not show";
+        }
+
+        return Bad(facts).OrOk(Name, nameServers, text);
+    }
 
     private static IEnumerable<DoctorFinding> Bad(ClusterFacts facts)
     {

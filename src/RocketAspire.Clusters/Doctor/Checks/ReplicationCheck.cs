@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
 

@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Checks;

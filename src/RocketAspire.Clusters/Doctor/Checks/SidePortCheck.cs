@@ -1,5 +1,3 @@
-using RocketAspire.Hosting.Doctor;
-
 namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>The ports beside the listen port: for slaves and peers, and the VIP port, which older clients send to.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
 

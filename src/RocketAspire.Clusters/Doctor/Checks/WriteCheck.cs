@@ -1,6 +1,6 @@
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Client;
 using RocketAspire.Operations.Replicas;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Checks;
@@ -45,7 +45,7 @@ internal static class WriteCheck
         yield return DoctorFinding.Fail(
             Name,
             $"writes to {group.Key} are stopped at {string.Join(", ", closing)}: producers that ask there send it no messages",
-            $"unless it is being drained, resume them with rocketmq broker writable {group.Key} on");
+            $"unless it is being drained, resume them with rocketmq broker writable {Shell.Word(group.Key)} on");
     }
 
     private static int PermissionOf(BrokerFacts b) => BrokerConf.BrokerPermission.Parse(b.InForce?.Get(BrokerConf.BrokerPermission.Name));

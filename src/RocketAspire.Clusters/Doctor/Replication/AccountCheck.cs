@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 

@@ -36,7 +36,6 @@ internal sealed class HiddenMessageCheck(NodeQueues own, RocketMQConnection conn
     public static ReplicationFault Unknown(ReplicaNode node, string why) =>
         ReplicationFault.Unknown($"whether the queues of {node.Name} list its log", why, node.Name) with { Cause = FaultCause.OwnQueues };
 
-    /// <param name="others">The other nodes of its group.</param>
     /// <param name="leads">Whether the node leads them. Only a leader drops the queues of a deleted topic.</param>
     /// <returns>Null when the queues list the log.</returns>
     public async Task<ReplicationFault?> RunAsync(IEnumerable<NodeQueues> others, bool leads)

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 

@@ -4,7 +4,6 @@ using RocketAspire.Clusters.Access;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>The names of the accounts that one broker has.</summary>
 /// <param name="Names">Null when the request has failed, or the node lists no accounts.</param>
 internal sealed record NodeAccounts(ReplicaNode Node, IReadOnlyList<string>? Names, Exception? Failure = null)
 {

@@ -1,12 +1,10 @@
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>Names the offset of one consumer group in one queue.</summary>
 internal readonly record struct OffsetKey(string Group, string Topic, int Queue)
 {
-    /// <summary>Begins the names of a drill's topic and group.</summary>
     public const string DrillPrefix = "rocketaspire-drill-";
 
     /// <summary>No tool may copy this offset, because it shows what the release itself would lose.</summary>
@@ -22,7 +20,6 @@ internal readonly record struct OffsetKey(string Group, string Topic, int Queue)
         DoctorChecks.Count(keys.Count, "consumer offset") + DoctorChecks.Examples(keys.Select(static key => $"{key.Group} in {key.Topic}"));
 }
 
-/// <summary>What a broker needs besides its log to take over from another one.</summary>
 internal sealed record NodeTables(
     IReadOnlyDictionary<OffsetKey, long> Offsets,
     IReadOnlyDictionary<string, TopicConfig> Topics,
@@ -31,7 +28,6 @@ internal sealed record NodeTables(
     /// <summary>The queues of Lite topics have offsets, and no entry among the topics.</summary>
     private const string LitePrefix = "%LMQ%";
 
-    /// <summary>The offsets that applications need.</summary>
     public IEnumerable<KeyValuePair<OffsetKey, long>> NeededOffsets => Offsets.Where(one => Needs(one.Key));
 
     /// <summary>Each broker creates these by itself, or a probe does.</summary>

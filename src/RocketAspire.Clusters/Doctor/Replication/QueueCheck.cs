@@ -1,6 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
 

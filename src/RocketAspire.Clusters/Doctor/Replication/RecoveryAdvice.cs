@@ -1,6 +1,7 @@
+using RocketAspire.Platform;
+
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>The next steps for a node that lacks data, with commands that can be pasted.</summary>
 /// <param name="Folder">The published folder; null for the doctor, which knows none.</param>
 internal sealed record RecoveryAdvice(string Node, string? Folder = null)
 {
@@ -20,9 +21,6 @@ internal sealed record RecoveryAdvice(string Node, string? Folder = null)
     public string OfAccounts =>
         "add declared accounts with setup.sh or rocketmq apply, and others with rocketmq account create; or " + Rebuild;
 
-    /// <summary>A folder as one word of a command line.</summary>
-    public static string Argument(string folder) => folder.Contains(' ', StringComparison.Ordinal) ? $"\"{folder}\"" : folder;
-
     private string Command(string verb) =>
-        Folder is null ? $"rocketmq {verb} (it needs the published folder, and {Node})" : $"rocketmq {verb} {Argument(Folder)} {Node}";
+        Folder is null ? $"rocketmq {verb} (it needs the published folder, and {Node})" : $"rocketmq {verb} {Shell.Word(Folder)} {Node}";
 }

@@ -1,6 +1,5 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
@@ -14,8 +13,6 @@ internal sealed record ReplicaGroup(ReplicaNode Leader, IReadOnlyList<ReplicaNod
     public bool IsRepaired => Leader.IsRepaired && Copies.All(static copy => copy.IsRepaired);
 
     /// <summary>Returns null unless the name servers agree on a master, and that one answers.</summary>
-    /// <param name="nodes">All nodes of the group, in their order.</param>
-    /// <param name="views">What each name server lists.</param>
     public static ReplicaGroup? Of(IReadOnlyList<BrokerNode> nodes, IReadOnlyList<ReplicaNode> answering, IEnumerable<ClusterInfo> views)
     {
         var lists = views.Select(view => view.BrokerAddrTable.GetValueOrDefault(nodes[0].BrokerName)?.BrokerAddrs)

@@ -1,14 +1,12 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>A broker that answers, as the replication checks see it.</summary>
 /// <param name="Address">Where this machine reaches it.</param>
-/// <param name="Registered">The address with which it registers.</param>
 /// <param name="Runtime">Its runtime information; empty when it didn't tell.</param>
 internal sealed record ReplicaNode(BrokerNode Node, string Address, string Registered, IReadOnlyDictionary<string, string> Runtime)
 {
@@ -20,7 +18,6 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
 
     public string Name => Node.Name;
 
-    /// <inheritdoc cref="RecoveryAdvice.Folder"/>
     public string? Folder { get; init; }
 
     public RecoveryAdvice Advice => new(Name, Folder);
@@ -33,7 +30,6 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
 
     public ApacheRelease? Release => Runtime.Release;
 
-    /// <summary>Whether it reports that it runs with the offsets repair.</summary>
     public bool IsRepaired { get; init; }
 
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);

@@ -1,5 +1,3 @@
-using RocketAspire.Hosting.Doctor;
-
 namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>The causes for which a recovery has a step of its own.</summary>

@@ -1,7 +1,5 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Checks;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
@@ -9,13 +7,10 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// <summary>Whether the replicas of one group have what a failover needs. <c>doctor</c> and <c>verify</c> both report this.</summary>
 internal sealed record ReplicationReport(ReplicaGroup Group, IReadOnlyList<ReplicationFault> Faults)
 {
-    /// <inheritdoc cref="TableCheck.SawOffsetsCopied"/>
     public bool SawOffsetsCopied { get; init; }
 
-    /// <inheritdoc cref="TableCheck.Topics"/>
     public IReadOnlyList<TopicConfig> Topics { get; init; } = [];
 
-    /// <summary>The leader's offsets that are beyond the ends of their queues.</summary>
     public NodeAnswer<IReadOnlyList<OffsetKey>> OffsetsBeyondEnd { get; init; }
 
     /// <summary>For a gate: what is unknown or still catching up fails. Other checks report the nodes that don't answer.</summary>

@@ -1,11 +1,9 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>Checks that the replicas of one group reach the offsets, topics and groups that their leader has now.</summary>
-/// <param name="say">Receives the progress.</param>
 internal sealed class TableCheck(ReplicaGroup group, RocketMQConnection connection, Action<string> say, CancellationToken token)
 {
     private const string Tables = "the offsets, topics and groups";

@@ -2,7 +2,6 @@ using RocketAspire.Console.Settings;
 
 namespace RocketAspire.Console.Components.Parts;
 
-/// <summary>What a user has entered in the form for the rules of alerts.</summary>
 /// <param name="opened">The rules when the form was opened.</param>
 internal sealed class AlertRulesInput(AlertRules opened)
 {

@@ -2,7 +2,6 @@ using RocketAspire.Console.Settings;
 
 namespace RocketAspire.Console.Components.Parts;
 
-/// <summary>What a user has entered in the form for a target of alerts.</summary>
 /// <param name="opened">The target when the form was opened; null for a new one.</param>
 public sealed class AlertTargetInput(AlertTarget? opened)
 {

@@ -70,9 +70,7 @@ public abstract class LivePage : ComponentBase, IDisposable
     /// <summary>Reads the data that only this page shows, at the beginning and after each poll.</summary>
     protected virtual Task RefreshAsync() => Task.CompletedTask;
 
-    /// <summary>Runs an action unless another one is running, and shows its result.</summary>
     /// <param name="done">The message after success; null for none.</param>
-    /// <returns>Whether the action succeeded.</returns>
     protected async Task<bool> RunAsync(Func<Task> work, string? done = null)
     {
         if (Busy) return false;
@@ -94,8 +92,6 @@ public abstract class LivePage : ComponentBase, IDisposable
         }
     }
 
-    /// <summary>Shows the preview of a change, and makes the change when the user confirms it.</summary>
-    /// <param name="done">The message after success.</param>
     protected async Task<bool> ConfirmAsync(string title, PendingChange change, string done) =>
         await RunAsync(change.PreviewAsync) && await ShowPreviewAsync(title, change, done);
 

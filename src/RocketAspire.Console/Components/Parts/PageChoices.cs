@@ -29,8 +29,13 @@ public sealed class PageChoices : IDisposable
         navigation.LocationChanged += OnLocationChanged;
     }
 
-    /// <summary>Raised after the user has chosen something, or has followed a link to the same page with other choices.</summary>
     public event Action? Changed;
+
+    public string Search
+    {
+        get => this["search"] ?? "";
+        set => Filter("search", value);
+    }
 
     /// <summary>The value of a choice; null: the page's default.</summary>
     public string? this[string name]
@@ -80,7 +85,6 @@ public sealed class PageChoices : IDisposable
         return 0;
     }
 
-    /// <inheritdoc cref="IndexOf"/>
     public void SetIndex(string name, IReadOnlyList<string> possible, int index)
     {
         if (index >= 0 && index < possible.Count) Set((name, index == 0 ? null : possible[index]));

@@ -5,11 +5,9 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
-using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Components.Parts;
 
-/// <summary>A page that searches a topic, shows results while the search runs, and exports them.</summary>
 public abstract class SearchPage : LivePage
 {
     protected const int PageSize = 20;
@@ -98,7 +96,6 @@ public abstract class SearchPage : LivePage
     protected Task StartSearchAsync(TopicScan scan) =>
         StartSearchAsync((admin, report, _, stop) => admin.Messages.ScanAsync(scan with { NewestFirst = true, Progress = report }, stop));
 
-    /// <inheritdoc cref="StartSearchAsync(TopicScan)"/>
     protected async Task StartSearchAsync(
         Func<RocketMQAdmin, Action<ScanProgress>, Action, CancellationToken, IAsyncEnumerable<MessageRecord>> find
     )
@@ -122,8 +119,6 @@ public abstract class SearchPage : LivePage
 
     /// <summary>Makes the browser download messages as a file.</summary>
     /// <param name="name">The file name without extension.</param>
-    /// <param name="format">The format of the file.</param>
-    /// <param name="messages">Reads the messages.</param>
     protected async Task DownloadAsync(string name, ExportFormat format, Func<BackgroundWork, IAsyncEnumerable<MessageRecord>> messages)
     {
         if (Export is { IsRunning: true }) return;

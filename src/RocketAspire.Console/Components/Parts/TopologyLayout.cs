@@ -2,7 +2,6 @@ using RocketAspire.Console.Cluster;
 
 namespace RocketAspire.Console.Components.Parts;
 
-/// <summary>The position of a card in the drawing's units.</summary>
 public readonly record struct Bounds(double X, double Y, double Width, double Height)
 {
     public double Middle => X + (Width / 2);

@@ -3,7 +3,6 @@ using RocketAspire.Console.Text;
 
 namespace RocketAspire.Console.Components.Parts;
 
-/// <summary>The result of an event on the timeline.</summary>
 public enum MarkState
 {
     Good,
@@ -11,10 +10,8 @@ public enum MarkState
     Open,
 }
 
-/// <summary>An event on the timeline.</summary>
 /// <param name="Start">Unix milliseconds.</param>
 /// <param name="End">Unix milliseconds; equal to <paramref name="Start"/> for an event without duration.</param>
-/// <param name="Label">The text next to the event.</param>
 public sealed record TimelineMark(long Start, long End, MarkState State, string Label);
 
 /// <summary>The events of one participant: a producer, a broker, the transaction or a consumer group.</summary>
@@ -23,8 +20,6 @@ public sealed record TimelineLane(string Role, string Name, IReadOnlyList<Timeli
 /// <summary>The period between two consecutive starts or ends of events.</summary>
 /// <param name="From">Unix milliseconds.</param>
 /// <param name="To">Unix milliseconds.</param>
-/// <param name="X">The left edge in the drawing.</param>
-/// <param name="Width">The width in the drawing.</param>
 /// <param name="IsIdle">Whether no event covers the period.</param>
 public sealed record TimelineStretch(long From, long To, double X, double Width, bool IsIdle);
 
@@ -38,8 +33,6 @@ public sealed class TraceTimeline
 
     private readonly List<TimelineStretch> _stretches = [];
 
-    /// <param name="lanes">The lanes from top to bottom.</param>
-    /// <param name="width">The width of the drawing.</param>
     public TraceTimeline(IReadOnlyList<TimelineLane> lanes, double width)
     {
         Lanes = lanes;
@@ -68,7 +61,6 @@ public sealed class TraceTimeline
     /// <summary>Unix milliseconds.</summary>
     public long End { get; }
 
-    /// <summary>Returns the horizontal position of a moment, linear within a period.</summary>
     public double X(long moment)
     {
         foreach (var stretch in _stretches)
@@ -95,7 +87,6 @@ public sealed class TraceTimeline
 
     /// <summary>Returns the lanes of a trace: producers, the storing broker, the transaction, and each consumer group.</summary>
     /// <param name="stored">The store time and the broker; null when unknown.</param>
-    /// <param name="l">Translates the texts.</param>
     public static IReadOnlyList<TimelineLane> LanesOf(MessageTrace trace, (long At, string Where)? stored, Preferences l)
     {
         var lanes = trace

@@ -1,7 +1,8 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Containers;
@@ -28,15 +29,12 @@ internal sealed class ClusterContainers(
     /// <summary>Proxy and dashboard. They start when the cluster is ready, and readiness doesn't wait for them.</summary>
     public Dictionary<string, IResource> Optional { get; } = [];
 
-    public IResourceBuilder<IRocketMQNode> AddNameServer(string name, Func<PlannedNode> plan) =>
-        AddNode(name, plan, "mqnamesrv", NodeMemory.Of(settings.HeapOf(isDLedger: false)));
-
-    public IResourceBuilder<IRocketMQNode> AddBroker(string name, Func<PlannedNode> plan) =>
-        AddNode(name, plan, "mqbroker", NodeMemory.OfBroker(settings.HeapOf(plan().Broker!.IsDLedger)));
-
     /// <summary>A broker runs <c>mqbroker -c /etc/rocketmq/broker-a.conf</c> through the start script of published containers.</summary>
-    private IResourceBuilder<IRocketMQNode> AddNode(string name, Func<PlannedNode> plan, string launcher, NodeMemory memory)
+    public IResourceBuilder<IRocketMQNode> AddNode(string name, Func<PlannedNode> plan)
     {
+        var (launcher, memory) = plan().Broker is { } broker
+            ? ("mqbroker", NodeMemory.OfBroker(settings.HeapOf(broker.IsDLedger)))
+            : ("mqnamesrv", NodeMemory.Of(settings.HeapOf(isDLedger: false)));
         var node = plan().Name;
         var container = app.CreateResourceBuilder(new RocketMQContainerResource(name, plan().Identity))
             .WithImage(image.Name)
@@ -91,7 +89,7 @@ internal sealed class ClusterContainers(
         var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Dashboard}"))
             .WithImage(settings.FullDashboardImage)
             .WithEnvironment(context => ConnectDashboard(context.EnvironmentVariables, cluster))
-            .WithEndpoint("http", static endpoint => ListenAt(endpoint, ApacheDashboard.Port));
+            .WithEndpoint("http", static endpoint => NodeEngine.ListenAt(endpoint, "http", ApacheDashboard.Port));
         // The dashboard has no login, and would listen on all addresses of this machine.
         if (runner.IsOnHostNetwork) container.WithEnvironment("SERVER_ADDRESS", RocketMQSettings.Loopback);
 
@@ -112,7 +110,7 @@ internal sealed class ClusterContainers(
             .WithImage(image.Name)
             .WithArgs(context => NodeEngine.AddAll(context.Args, files.Command("mqproxy", "-pc", ProxyFile.Name)))
             .WithContainerRuntimeArgs(context => NodeEngine.AddAll(context.Args, ConfigOptions(files, cluster.DataPath, Proxy)))
-            .WithEndpoint("grpc", endpoint => ListenAt(endpoint, ProxyFile.GrpcPort + portOffset));
+            .WithEndpoint("grpc", endpoint => NodeEngine.ListenAt(endpoint, "http", ProxyFile.GrpcPort + portOffset));
         SetMemory(container, NodeMemory.Of(settings.Heap));
 
         var proxy = runner.AddOptional(container, Proxy)
@@ -129,14 +127,6 @@ internal sealed class ClusterContainers(
     private static void SetMemory(IResourceBuilder<ContainerResource> container, NodeMemory memory)
     {
         foreach (var (variable, value) in memory.Variables) container.WithEnvironment(variable, (string?)value);
-    }
-
-    private static void ListenAt(EndpointAnnotation endpoint, int port)
-    {
-        endpoint.Port = port;
-        endpoint.TargetPort = port;
-        endpoint.UriScheme = "http";
-        endpoint.IsProxied = false;
     }
 
     private void ConnectDashboard(Dictionary<string, object> variables, RocketMQClusterResource cluster)

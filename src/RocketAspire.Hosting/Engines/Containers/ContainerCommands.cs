@@ -6,8 +6,6 @@ using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
-/// <summary>A node's container, as its engine knows it.</summary>
-/// <param name="Program">Docker or Podman.</param>
 /// <param name="Network">The network on which it has its own address; null when its ports are reached in another way.</param>
 internal sealed record NodeContainer(ContainerProgram Program, string Name, string? Network);
 

@@ -1,9 +1,9 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using RocketAspire.Clusters.Doctor;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Production.Programs;
+using RocketAspire.Production.Targets.Compose;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -84,10 +84,8 @@ internal sealed class ContainerDoctor(ContainerProgram program, ContainerImage i
             // Other checks report a container that doesn't run.
             if (!answer.IsGood) continue;
             asked++;
-            var missed = answer
-                .Output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .ToHashSet(StringComparer.Ordinal);
-            if (missed.Count == 0) continue;
+            var missed = ProgramAnswer.Lines(answer.Output);
+            if (missed.Length == 0) continue;
             var unreached = nodes.Where(n => missed.Contains(n.Address)).Select(static n => $"{n.Name} at {n.Address}");
             findings.Add(DoctorFinding.Fail("containers", $"the container {name} can't reach {string.Join(", ", unreached)}",
                 $"look at the network with {program.Name} network ls, or advertise another address with --host"));
@@ -105,14 +103,7 @@ internal sealed class ContainerDoctor(ContainerProgram program, ContainerImage i
         limit.CancelAfter(ConnectLimit);
         try
         {
-            var endpoint = IPEndPoint.Parse(address);
-            using var socket = new TcpClient(endpoint.AddressFamily);
-            await socket.ConnectAsync(endpoint, limit.Token).ConfigureAwait(false);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
+            return await EngineLocation.IsOpenAsync(IPEndPoint.Parse(address), limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -2,7 +2,6 @@ using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
-/// <summary>A container image, and whether this machine has it.</summary>
 /// <param name="Name">With registry and tag.</param>
 /// <param name="IsHere">Whether it needs no pull.</param>
 /// <param name="IsOurs">Whether it contains our engine, which takes additional arguments.</param>
@@ -20,9 +19,7 @@ internal sealed record ContainerImage(string Name, bool IsHere, bool IsOurs)
         return new(name, IsHere: answer.IsGood, IsOurs: answer.IsGood && hasLabel);
     }
 
-    /// <param name="program">Docker or Podman.</param>
     /// <param name="setting">The setting that the error message names.</param>
-    /// <exception cref="RocketMQSettingException">The image is missing and can't be pulled.</exception>
     public async Task PullIfMissingAsync(ContainerProgram program, string setting, CancellationToken cancellationToken)
     {
         if (IsHere) return;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Readiness;
 using RocketAspire.Platform;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -41,7 +41,6 @@ internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, stri
     /// <summary>Whether the nodes' ports are open to other machines.</summary>
     public bool IsOpen => Reach == ContainerReach.Published;
 
-    /// <exception cref="RocketMQSettingException">The settings contradict each other, or this machine has no such address.</exception>
     public static ContainerNetwork Choose(RocketMQSettings settings, ContainerProgram program, ContainerSlot slot)
     {
         if (settings.Containers.OnHostNetwork)
@@ -130,14 +129,8 @@ internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, stri
         int.TryParse(dockerRelease?.Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var major)
         && major < FirstWithNetworks;
 
-    private static IReadOnlyList<IPAddress> OwnAddresses() =>
-        [
-            .. NetworkCards
-                .All()
-                .SelectMany(n => n.GetIPProperties().UnicastAddresses)
-                .Select(a => a.Address)
-                .Where(a => a.AddressFamily == AddressFamily.InterNetwork),
-        ];
+    private static IEnumerable<IPAddress> OwnAddresses() =>
+        LocalNetwork.Addresses(AddressFamily.InterNetwork).Select(static own => own.Address);
 
     /// <summary>Connecting a UDP socket only reads the routing table; it sends nothing.</summary>
     private static string? OutwardAddress()

@@ -2,12 +2,11 @@ using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Doctor;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Config;
@@ -169,7 +168,6 @@ internal sealed class ContainerNodes : NodeEngine
 
     protected override IEnumerable<IResource> OptionalResources => _containers.Optional.Values;
 
-    /// <exception cref="RocketMQSettingException">A file can't be written.</exception>
     private async Task WriteFilesAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
     {
         var hasProxy = _containers.Optional.ContainsKey(ClusterContainers.Proxy);
@@ -200,7 +198,6 @@ internal sealed class ContainerNodes : NodeEngine
     }
 
     /// <summary>The ports that clients use. Proxy and dashboard lose only themselves when theirs is taken.</summary>
-    /// <exception cref="RocketMQSettingException">The port of a node is taken.</exception>
     private List<int> SharedPorts(ClusterTopology topology)
     {
         if (PortCheck.FirstTaken(topology, RocketMQSettings.Loopback) is { } taken)
@@ -218,8 +215,7 @@ internal sealed class ContainerNodes : NodeEngine
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome) =>
         settings.Engine == ClusterEngine.Container && settings.Containers == _settings.Containers;
 
-    protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan) =>
-        plan().Broker is null ? _containers.AddNameServer(name, plan) : _containers.AddBroker(name, plan);
+    protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan) => _containers.AddNode(name, plan);
 
     protected override void Update(PlannedNode plan)
     {

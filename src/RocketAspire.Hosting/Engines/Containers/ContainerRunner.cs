@@ -1,13 +1,12 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
-/// <summary>Gives each container its name and its place in the network, adds it to the model, and stops it in order.</summary>
 /// <param name="shared">Null unless all containers join the network of one.</param>
 internal sealed class ContainerRunner(
     IDistributedApplicationBuilder app, ContainerProgram program, ContainerSlot slot, ContainerNetwork network, SharedNetwork? shared,
@@ -67,7 +66,9 @@ internal sealed class ContainerRunner(
         if (IsOnHostNetwork) return ["--network", "host"];
         if (shared is not null) return shared.Options;
         if (node is null) return ["--network", slot.Network];
-        if (network.Reach == ContainerReach.OwnAddress) return NetworkArguments.Join(program.Name, slot.Network, node.Host);
+        // Aspire adds its own network too, so an address must name its network.
+        if (network.Reach == ContainerReach.OwnAddress)
+            return ["--network", program.Name == "podman" ? $"{slot.Network}:ip={node.Host}" : $"name={slot.Network},ip={node.Host}"];
 
         List<string> options = ["--network", slot.Network];
         foreach (var port in PortsOf(node)) options.AddRange(["--publish", $"{node.Host}:{port}:{port}"]);

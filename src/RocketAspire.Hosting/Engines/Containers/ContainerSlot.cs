@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Remoting;
+using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -105,7 +105,6 @@ internal sealed class ContainerSlot
         foreach (var name in names) await ClaimAsync(["rm", "--force", name], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <exception cref="RocketMQSettingException">The container engine refuses.</exception>
     public async Task CreateNetworkAsync(CancellationToken cancellationToken)
     {
         // With --force, Podman would also remove the application's containers on this network.
@@ -142,7 +141,6 @@ internal sealed class ContainerSlot
 
     /// <param name="keeps">True: an existing volume is used again and kept. False: the volume is created anew and removed at the
     /// end.</param>
-    /// <exception cref="RocketMQSettingException">The container engine refuses.</exception>
     public async Task CreateVolumesAsync(IReadOnlyList<string> names, bool keeps, CancellationToken cancellationToken)
     {
         if (!keeps) await ClaimAsync(["volume", "rm", "--force", .. names], cancellationToken).ConfigureAwait(false);
@@ -205,20 +203,7 @@ internal sealed class ContainerSlot
     private static bool IsTaken(int number)
     {
         var network = new IPNetwork(IPAddress.Parse(AddressOf(number, 0)), 24);
-        return NetworkCards.All()
-            .SelectMany(n => n.GetIPProperties().UnicastAddresses)
-            .Any(a => a.Address.AddressFamily == AddressFamily.InterNetwork && Overlaps(network, a.Address, a.PrefixLength));
-    }
-
-    private static bool Overlaps(IPNetwork network, IPAddress address, int length) =>
-        network.Contains(address)
-        || (length is > 0 and < 24 && new IPNetwork(MaskOf(address, length), length).Contains(network.BaseAddress));
-
-    private static IPAddress MaskOf(IPAddress address, int length)
-    {
-        var bytes = address.GetAddressBytes();
-        var bits = System.Buffers.Binary.BinaryPrimitives.ReadUInt32BigEndian(bytes) & ~(uint.MaxValue >> length);
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt32BigEndian(bytes, bits);
-        return new IPAddress(bytes);
+        return LocalNetwork.Addresses(AddressFamily.InterNetwork).Any(own => network.Contains(own.Address)
+            || (own.PrefixLength is > 0 and < 24 && LocalNetwork.NetworkOf(own).Contains(network.BaseAddress)));
     }
 }

@@ -1,9 +1,9 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Engines;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
-/// <summary>Prepares the folders and volumes in which containers keep their stores.</summary>
 internal static class ContainerStores
 {
     private const UnixFileMode OpenToAll = (UnixFileMode)0b111_111_111;
@@ -16,17 +16,14 @@ internal static class ContainerStores
     public static string FolderOf(string dataPath, string node, bool isNameServer) =>
         Path.Combine(dataPath, node, isNameServer ? "namesrv" : "store");
 
-    /// <exception cref="RocketMQSettingException">A folder can't be created.</exception>
     public static void CreateFolders(ClusterTopology topology, string dataPath) =>
         ChangeFolders(topology, dataPath, "the containers", static folder => Directory.CreateDirectory(folder));
 
     /// <summary>Makes the folders writable for the image's user. Root changes the owner; another user opens them to all.</summary>
-    /// <exception cref="RocketMQSettingException">A folder can't be opened.</exception>
     public static void OpenFolders(ClusterTopology topology, string dataPath) =>
         ChangeFolders(topology, dataPath, $"the containers' user {RocketMQImages.UserId}", Open);
 
     /// <summary>Makes the containers' user the owner of new volumes, which belong to root at first.</summary>
-    /// <exception cref="RocketMQSettingException">The image's tools can't do that.</exception>
     public static async Task OpenVolumesAsync(
         ContainerProgram program,
         string image,
@@ -55,7 +52,6 @@ internal static class ContainerStores
 
     /// <summary>Replaces one store with a copy of another. Only a container can read each kind of folder and volume.</summary>
     /// <param name="store">The type and the source of its mount.</param>
-    /// <exception cref="IOException">The image's tools can't do that.</exception>
     public static async Task ReplaceAsync(ContainerProgram program, string image, string store, string source)
     {
         const string Script = "cp -a /source /store/.copy && rm -rf /store/* && mv /store/.copy/* /store && rm -rf /store/.copy";

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Programs;
 
 namespace RocketAspire.Hosting.Engines.Containers;
@@ -35,7 +35,6 @@ internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot
         .. program.Name == "podman" ? ["--hostname", HostName] : Array.Empty<string>(),
     ];
 
-    /// <exception cref="RocketMQSettingException">The container engine refuses, for example because a port is taken.</exception>
     public async Task StartAsync(string image, IEnumerable<int> ports, CancellationToken cancellationToken)
     {
         string[] command =

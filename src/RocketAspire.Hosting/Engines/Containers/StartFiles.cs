@@ -1,10 +1,10 @@
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Containers;
+using RocketAspire.Production.Publishing.Hosts;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -73,7 +73,6 @@ internal sealed class StartFiles(ContainerProgram program)
     /// at the same path.
     /// </summary>
     /// <param name="options">More options of the container.</param>
-    /// <exception cref="IOException">The file can't be written.</exception>
     public async Task ProbeAsync(string dataPath, string node, string image, string[] options, CancellationToken cancellationToken)
     {
         var (folder, token) = (FolderOf(dataPath, node), Guid.NewGuid().ToString("N"));
@@ -90,7 +89,6 @@ internal sealed class StartFiles(ContainerProgram program)
     /// </summary>
     /// <param name="options">More options of the container.</param>
     /// <returns>Why there is no such user; null when there is one.</returns>
-    /// <exception cref="IOException">The file can't be written.</exception>
     public async Task<string?> ChooseUserAsync(
         string dataPath, string node, string image, string[] options, CancellationToken cancellationToken)
     {
@@ -108,11 +106,9 @@ internal sealed class StartFiles(ContainerProgram program)
         return RunsAsOwner ? null : asOwner.Reason;
     }
 
-    /// <summary>Writes the files of each node, and of the proxy.</summary>
     /// <param name="secretSettings">The keys whose values come from secret parameters.</param>
     /// <param name="proxy">The proxy's settings; null without a proxy.</param>
     /// <param name="admitsPeers">Whether ACL 1.0 admits the nodes of a group by their addresses, without an account.</param>
-    /// <exception cref="IOException">A file can't be written.</exception>
     public void Write(
         ClusterTopology topology, string dataPath, IEnumerable<string> secretSettings, string? proxy, bool admitsPeers, bool offsetsRepair)
     {
@@ -155,11 +151,8 @@ internal sealed class StartFiles(ContainerProgram program)
             ],
             cancellationToken);
 
-    internal static (string Name, string Text) OwnerFile()
-    {
-        using var reader = new StreamReader(typeof(StartFiles).Assembly.GetManifestResourceStream(typeof(StartFiles), OwnerScript)!);
-        return (OwnerScript, reader.ReadToEnd().ReplaceLineEndings("\n"));
-    }
+    internal static (string Name, string Text) OwnerFile() =>
+        (OwnerScript, HostScripts.Read($"{typeof(StartFiles).Namespace}.{OwnerScript}", typeof(StartFiles).Assembly));
 
     /// <summary>Removes the files of an earlier run, because the script turns on ACL 1.0 when it finds its accounts.</summary>
     private static void Replace(string folder, List<(string Name, string Text)> files)

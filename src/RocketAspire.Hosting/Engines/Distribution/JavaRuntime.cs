@@ -4,7 +4,6 @@ using RocketAspire.Production.Programs;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
 
-/// <summary>The Java that runs the nodes.</summary>
 /// <param name="Executable">Its <c>java</c>, absolute.</param>
 /// <param name="Major">8, 11, 17 and so on.</param>
 internal sealed record JavaRuntime(string Executable, int Major)
@@ -17,7 +16,6 @@ internal sealed record JavaRuntime(string Executable, int Major)
     private static string FileName => "java" + SystemProcesses.Current.ProgramExtension;
 
     /// <summary>Takes <c>JAVA_HOME/bin/java</c>, or else the first <c>java</c> of <c>PATH</c>, and asks it for its version.</summary>
-    /// <exception cref="RocketMQSettingException">There is none, or one that can't run RocketMQ.</exception>
     public static async Task<JavaRuntime> FindAsync(string? javaHome, string? path, CancellationToken cancellationToken)
     {
         var executable = Locate(javaHome, path);

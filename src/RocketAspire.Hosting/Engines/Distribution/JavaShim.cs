@@ -15,7 +15,6 @@ internal static class JavaShim
 
     public static string BinIn(string dataPath) => Path.Combine(dataPath, FolderName, "bin");
 
-    /// <exception cref="RocketMQSettingException">It can't be written.</exception>
     public static void Write(string dataPath, JavaRuntime java)
     {
         var script = $$"""
@@ -28,24 +27,26 @@ internal static class JavaShim
                 *) set -- "$@" "$option" ;;
               esac
             done
-            exec '{{java.Executable.Replace("'", "'\\''", StringComparison.Ordinal)}}' "$@"
+            exec {{Shell.Quote(java.Executable)}} "$@"
 
-            """.ReplaceLineEndings("\n");
+            """;
+        foreach (var name in (string[])["java", "javac"])
+            WriteScript(Path.Combine(BinIn(dataPath), name), "Java", () => script, (UnixFileMode)0b111_101_101);
+    }
+
+    /// <param name="started">What the script starts, for the error message.</param>
+    public static void WriteScript(string file, string started, Func<string> script, UnixFileMode? mode = null)
+    {
         try
         {
-            var bin = BinIn(dataPath);
-            Directory.CreateDirectory(bin);
-            foreach (var name in (string[])["java", "javac"])
-            {
-                var file = Path.Combine(bin, name);
-                File.WriteAllText(file, script);
-                SystemFiles.Current.SetMode(file, (UnixFileMode)0b111_101_101);
-            }
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllText(file, script().ReplaceLineEndings("\n"));
+            if (mode is not null) SystemFiles.Current.SetMode(file, mode.Value);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new RocketMQSettingException(
-                $"the script that starts Java can't be written: {e.Message.ReplaceLineEndings(" ")}",
+                $"the script that starts {started} can't be written: {e.Message.ReplaceLineEndings(" ")}",
                 RocketMQSettingException.Machine
             );
         }

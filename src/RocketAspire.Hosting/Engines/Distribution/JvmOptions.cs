@@ -27,9 +27,7 @@ internal static class JvmOptions
         "java.base/jdk.internal.ref",
     ];
 
-    /// <param name="release">Which RocketMQ is run.</param>
     /// <param name="heap">Such as <c>-Xms256m -Xmx512m</c>.</param>
-    /// <param name="java">Which Java runs it.</param>
     /// <param name="userHome">The node's own folder: RocketMQ keeps its logs below the user's home.</param>
     /// <param name="usersOwn">The user's own <c>JAVA_OPT_EXT</c>, which comes last and wins.</param>
     public static string Of(ApacheRelease release, string heap, int java, string userHome, string? usersOwn)

@@ -1,3 +1,5 @@
+using RocketAspire.Production.Publishing.Hosts;
+
 namespace RocketAspire.Hosting.Engines.Distribution;
 
 /// <summary>
@@ -11,21 +13,6 @@ internal static class Launcher
 
     public static string PathIn(string dataPath) => Path.Combine(JavaShim.HomeIn(dataPath), "launcher.sh");
 
-    /// <exception cref="RocketMQSettingException">It can't be written.</exception>
-    public static void Write(string dataPath)
-    {
-        using var script = new StreamReader(typeof(Launcher).Assembly.GetManifestResourceStream(Resource)!);
-        try
-        {
-            Directory.CreateDirectory(JavaShim.HomeIn(dataPath));
-            File.WriteAllText(PathIn(dataPath), script.ReadToEnd().ReplaceLineEndings("\n"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new RocketMQSettingException(
-                $"the script that starts nodes can't be written: {e.Message.ReplaceLineEndings(" ")}",
-                RocketMQSettingException.Machine
-            );
-        }
-    }
+    public static void Write(string dataPath) =>
+        JavaShim.WriteScript(PathIn(dataPath), "nodes", () => HostScripts.Read(Resource, typeof(Launcher).Assembly));
 }

@@ -30,18 +30,11 @@ internal sealed class LogCollector(Func<string> file) : IResourceAnnotation
         using (log)
         {
             using var timer = new PeriodicTimer(BetweenLooks);
-            try
+            do
             {
-                do
-                {
-                    foreach (var line in log.Read()) Log.NodeLine(logger, IsError(line) ? LogLevel.Error : LogLevel.Information, line);
-                }
-                while (await timer.WaitForNextTickAsync(stopped).ConfigureAwait(false));
+                foreach (var line in log.Read()) Log.NodeLine(logger, IsError(line) ? LogLevel.Error : LogLevel.Information, line);
             }
-            catch (OperationCanceledException)
-            {
-                // The application has stopped.
-            }
+            while (await timer.WaitForNextTickAsync(stopped).ConfigureAwait(false));
         }
     }
 

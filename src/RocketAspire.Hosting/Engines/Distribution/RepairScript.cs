@@ -1,3 +1,4 @@
+using RocketAspire.Platform;
 using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
@@ -7,28 +8,13 @@ internal static class RepairScript
 {
     public static string PathIn(string dataPath) => Path.Combine(JavaShim.HomeIn(dataPath), "repaired-broker.sh");
 
-    /// <exception cref="RocketMQSettingException">It can't be written.</exception>
-    public static void Write(string dataPath, JavaRuntime java)
-    {
-        try
-        {
-            var tools = ToolsOf(java).Replace("'", "'\\''", StringComparison.Ordinal);
-            var script = $"""
-                #!/bin/sh
-                {OffsetsRepair.Functions}
-                repair_offsets "$2" "$(dirname -- "$2")/offsets-repair" '{tools}/'
-                exec sh "$ROCKETMQ_HOME/bin/mqbroker" "$@"
+    public static void Write(string dataPath, JavaRuntime java) => JavaShim.WriteScript(PathIn(dataPath), "brokers", () => $"""
+        #!/bin/sh
+        {OffsetsRepair.Functions}
+        repair_offsets "$2" "$(dirname -- "$2")/offsets-repair" {Shell.Quote(ToolsOf(java) + "/")}
+        exec sh "$ROCKETMQ_HOME/bin/mqbroker" "$@"
 
-                """;
-            Directory.CreateDirectory(JavaShim.HomeIn(dataPath));
-            File.WriteAllText(PathIn(dataPath), script.ReplaceLineEndings("\n"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new RocketMQSettingException(
-                $"the script that starts brokers can't be written: {e.Message.ReplaceLineEndings(" ")}", RocketMQSettingException.Machine);
-        }
-    }
+        """);
 
     /// <summary>The <c>javac</c> of <see cref="JavaShim"/> is no compiler. A JDK 8 also has a <c>java</c> in <c>jre/bin</c>.</summary>
     private static string ToolsOf(JavaRuntime java)

@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
 
-/// <summary>An unpacked Apache RocketMQ.</summary>
 /// <param name="Path">Its folder, absolute.</param>
 internal sealed partial record RocketMQHome(string Path, ApacheRelease Release)
 {
@@ -16,7 +15,6 @@ internal sealed partial record RocketMQHome(string Path, ApacheRelease Release)
     public string BrokerScript => InBin("mqbroker");
 
     /// <summary>Opens the folder that <c>ROCKETMQ_HOME</c> names.</summary>
-    /// <exception cref="RocketMQSettingException">It isn't set, is no RocketMQ, or one that can't be run.</exception>
     public static RocketMQHome Open(string? value)
     {
         if (string.IsNullOrWhiteSpace(value))

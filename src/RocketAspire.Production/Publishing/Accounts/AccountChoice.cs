@@ -2,7 +2,6 @@ using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
@@ -19,7 +18,6 @@ internal static class AccountChoice
     private static readonly BrokerConfKey[] Switches =
         [BrokerConf.AclEnable, AuthConf.AuthenticationEnabled, AuthConf.AuthorizationEnabled];
 
-    /// <summary>Whether the publish generates accounts.</summary>
     /// <param name="request">With its folder.</param>
     /// <param name="isCalled">Whether the AppHost calls <c>WithAuthentication</c>.</param>
     public static bool Generates(PublishRequest request, ClusterPlan plan, bool isCalled)

@@ -1,10 +1,10 @@
 using RocketAspire.Clusters.Access;
+using RocketAspire.Platform;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Accounts;
 
-/// <summary>What the summary of a publish says about accounts.</summary>
 internal static class AccountNotes
 {
     private const int MostNames = 5;
@@ -73,7 +73,7 @@ internal static class AccountNotes
         {
             var isDeleted = cluster.Request.Publisher == Publisher.AppHost && access.IsLeftOver(name);
             var staysOnBrokers = cluster.Rules is null && !isDeleted;
-            var advice = $"; the brokers keep it until you run rocketmq account delete {name}";
+            var advice = $"; the brokers keep it until you run rocketmq account delete {Shell.Word(name)}";
             yield return $"removes the account {name}{(staysOnBrokers ? advice : "")}";
         }
     }

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Operations;
 using RocketAspire.Production.Publishing.Records;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Production.Publishing.Accounts;
@@ -18,7 +18,6 @@ internal sealed class ListedAccounts(PublishRequest request, Func<string, string
     private const int SecretLength = 24;
 
     /// <summary>The accounts of a cluster without an AppHost.</summary>
-    /// <exception cref="RocketMQSettingException">An account can't be published, or its secret is missing.</exception>
     public ClusterAccess Of(IReadOnlyList<ListedAccount> listed)
     {
         var administrator = Declare(ClusterAccess.Administrator) with { IsAdministrator = true };

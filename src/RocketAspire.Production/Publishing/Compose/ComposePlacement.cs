@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Containers;
 
 namespace RocketAspire.Production.Publishing.Compose;

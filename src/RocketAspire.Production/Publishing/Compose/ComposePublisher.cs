@@ -1,13 +1,12 @@
 using System.Globalization;
-using RocketAspire.Hosting.Engines;
+using RocketAspire.Clusters.Engines;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Containers;
 using static RocketAspire.Clusters.Settings.Yaml;
 
 namespace RocketAspire.Production.Publishing.Compose;
 
-/// <summary>Writes a cluster for one machine with Docker or Podman.</summary>
 internal sealed class ComposePublisher(Publication cluster)
 {
     public const string FileName = "docker-compose.yml";

@@ -2,7 +2,6 @@ using RocketAspire.Clusters.Access;
 
 namespace RocketAspire.Production.Publishing.Containers;
 
-/// <summary>The variables of Apache's dashboard.</summary>
 internal static class ApacheDashboard
 {
     /// <summary>The pages of release 2.1.0 call their server at <c>http://localhost:8082</c>, whatever their own address is.</summary>

@@ -14,7 +14,6 @@ internal static class ContainerFiles
     /// <summary>Where settings and scripts are mounted, read-only.</summary>
     public const string ConfigFolder = "/etc/rocketmq";
 
-    /// <summary>The folder of a broker's persistent data.</summary>
     public const string StoreFolder = PublishedPlacement.Home + "/store";
 
     /// <summary>The folder of a name server's persistent data, its KV settings.</summary>
@@ -23,14 +22,13 @@ internal static class ContainerFiles
     public const string RunScript = "run-node.sh";
     public const string HealthScript = "health.sh";
 
-    public static IEnumerable<(string Name, string Text)> Scripts =>
-    [
-        (Publication.AccessScript, StartGuard.Library),
-        .. new[] { HealthScript, RunScript }.Select(static name => (name, HostScripts.Read("Containers." + name))),
-    ];
-
-    public static IEnumerable<(string Name, string Text)> ScriptsWith(bool offsetsRepair) =>
-        Scripts.Select(file => offsetsRepair && file.Name == RunScript ? (file.Name, OffsetsRepair.InContainer(file.Text)) : file);
+    public static IEnumerable<(string Name, string Text)> ScriptsWith(bool offsetsRepair)
+    {
+        var run = HostScripts.Read("Containers." + RunScript);
+        yield return (Publication.AccessScript, StartGuard.Library);
+        yield return (HealthScript, HostScripts.Read("Containers." + HealthScript));
+        yield return (RunScript, offsetsRepair ? OffsetsRepair.InContainer(run) : OffsetsRepair.Without(run));
+    }
 
     /// <summary>Only proxies mount it, because Compose replaces each container whose mounts change.</summary>
     public static (string Name, string Text) ProxyScript => ("run-proxy.sh", HostScripts.Read("Containers.run-proxy.sh"));
@@ -45,7 +43,6 @@ internal static class ContainerFiles
 
     public static string VolumeFolder(NodeFile node) => node.IsNameServer ? NameServerFolder : StoreFolder;
 
-    /// <summary>The command of a health check that speaks the node's protocol.</summary>
     public static string[] Health(string protocol, int port, string? kind = null) =>
         [
             "bash",

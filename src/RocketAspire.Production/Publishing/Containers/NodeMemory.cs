@@ -1,6 +1,5 @@
+using RocketAspire.Clusters.Engines;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Production.Publishing.Containers;
 

@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Production.Publishing.Containers;
 

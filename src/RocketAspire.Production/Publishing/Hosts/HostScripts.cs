@@ -7,16 +7,23 @@ internal static class HostScripts
 {
     private static readonly string[] Names = ["install.sh", "lib.sh", "restart.sh", "run-node.sh", "start.sh", "stop.sh"];
 
-    public static IEnumerable<(string Name, string Text)> All =>
-        Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, StartGuard.Library));
-
-    public static IEnumerable<(string Name, string Text)> With(bool offsetsRepair) =>
-        All.Select(file => offsetsRepair && file.Name == "run-node.sh" ? (file.Name, OffsetsRepair.OnHost(file.Text)) : file);
-
-    /// <summary>A text that is part of this assembly.</summary>
-    internal static string Read(string name)
+    public static IEnumerable<(string Name, string Text)> With(bool offsetsRepair)
     {
-        using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(name)!;
+        yield return (Publication.AccessScript, StartGuard.Library);
+        foreach (var name in Names)
+        {
+            var script = Read("Hosts." + name);
+            yield return (name, offsetsRepair ? OffsetsRepair.OnHost(script) : OffsetsRepair.Without(script));
+        }
+    }
+
+    /// <summary>A shared script without its first line, for use inside another one.</summary>
+    public static string FunctionsOf(string script) => Read("Shared." + script).Split('\n', 2)[1];
+
+    /// <param name="assembly">Has the text as a resource; null for this one.</param>
+    public static string Read(string name, Assembly? assembly = null)
+    {
+        using var stream = (assembly ?? Assembly.GetExecutingAssembly()).GetManifestResourceStream(name)!;
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }

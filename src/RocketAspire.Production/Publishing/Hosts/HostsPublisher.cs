@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Config;
 

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Hosts;
 
-/// <summary>The instructions for operators: one text for the cluster, and one for each host.</summary>
 internal sealed class HostsReadme(Publication cluster, ClusterTopology topology, IReadOnlyList<NodeFile> nodes)
 {
     private const string Guard = " An empty master doesn't start beside a slave that has messages: `rocketmq recover . NODE` fills its "
@@ -93,15 +92,10 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
     private static void Table(StringBuilder text, IEnumerable<NodeFile> nodes)
     {
         text.Append("| host | node | role | ports |\n|---|---|---|---|\n");
-        foreach (var host in nodes.GroupBy(n => n.Host, StringComparer.Ordinal))
+        foreach (var node in nodes)
         {
-            foreach (var node in host)
-            {
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"| {node.Host} | {node.Name} | {node.Role} | {string.Join(", ", node.Ports.Select(p => p.Port))} |\n"
-                );
-            }
+            var ports = string.Join(", ", node.Ports.Select(p => p.Port));
+            text.Append(CultureInfo.InvariantCulture, $"| {node.Host} | {node.Name} | {node.Role} | {ports} |\n");
         }
         text.Append('\n');
     }

@@ -1,8 +1,7 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Production.Publishing.Hosts;
 
-/// <summary>The systemd unit of one node.</summary>
 internal static class SystemdUnit
 {
     public static string NameOf(NodeFile node) => $"rocketmq-{node.Name}.service";

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Engines;
+using RocketAspire.Clusters.Engines;
 using static RocketAspire.Clusters.Settings.Yaml;
 using static RocketAspire.Production.Publishing.Kubernetes.PodParts;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Containers;
 
 namespace RocketAspire.Production.Publishing.Kubernetes;

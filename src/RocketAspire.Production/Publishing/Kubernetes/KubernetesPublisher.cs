@@ -1,8 +1,7 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Production.Publishing.Records;
 using static RocketAspire.Clusters.Settings.Yaml;
@@ -272,51 +271,27 @@ internal sealed class KubernetesPublisher(Publication publication)
 
     private static Dictionary<string, object> Field(string path) => Map(("fieldRef", Map(("fieldPath", path))));
 
-    private Dictionary<string, object> StatefulSet(
-        string name,
-        int replicas,
-        Dictionary<string, object> template,
-        RecordedNode recorded
-    ) =>
-        Map(
-            ("apiVersion", "apps/v1"),
-            ("kind", "StatefulSet"),
-            ("metadata", Metadata(_cluster, name)),
-            (
-                "spec",
-                Map(
-                    ("serviceName", name),
-                    ("replicas", replicas),
-                    // Pods start in parallel, because the first node of a group isn't ready alone.
-                    ("podManagementPolicy", "Parallel"),
-                    // Kubernetes would update all sets at once, and knows neither leaders nor lag. rocketmq restart deletes the pods.
-                    ("updateStrategy", Map(("type", "OnDelete"))),
-                    ("selector", Selector(_cluster, name)),
-                    ("template", template),
-                    (
-                        "volumeClaimTemplates",
-                        new[]
-                        {
-                            Map(
-                                ("metadata", Map(("name", Data))),
-                                (
-                                    "spec",
-                                    Map(
-                                        ("accessModes", new[] { "ReadWriteOnce" }),
-                                        ("resources", Map(("requests", Map(("storage", recorded.ClaimSize))))),
-                                        ("storageClassName", recorded.ClaimClass)
-                                    )
-                                )
-                            ),
-                        }
-                    )
-                )
-            )
-        );
+    private Dictionary<string, object> StatefulSet(string name, int replicas, Dictionary<string, object> template, RecordedNode recorded)
+    {
+        var claim = Map(
+            ("accessModes", new[] { "ReadWriteOnce" }),
+            ("resources", Map(("requests", Map(("storage", recorded.ClaimSize))))),
+            ("storageClassName", recorded.ClaimClass));
+        return Manifest("apps/v1", "StatefulSet", Metadata(_cluster, name),
+            ("serviceName", name),
+            ("replicas", replicas),
+            // Pods start in parallel, because the first node of a group isn't ready alone.
+            ("podManagementPolicy", "Parallel"),
+            // Kubernetes would update all sets at once, and knows neither leaders nor lag. rocketmq restart deletes the pods.
+            ("updateStrategy", Map(("type", "OnDelete"))),
+            ("selector", Selector(_cluster, name)),
+            ("template", template),
+            ("volumeClaimTemplates", new[] { Map(("metadata", Map(("name", Data))), ("spec", claim)) }));
+    }
 
-    private Dictionary<string, object> Deployment(string name, int replicas, Dictionary<string, object> template) => Map(
-        ("apiVersion", "apps/v1"),
-        ("kind", "Deployment"),
-        ("metadata", Metadata(_cluster, name)),
-        ("spec", Map(("replicas", replicas), ("selector", Selector(_cluster, name)), ("template", template))));
+    private Dictionary<string, object> Deployment(string name, int replicas, Dictionary<string, object> template) =>
+        Manifest("apps/v1", "Deployment", Metadata(_cluster, name),
+            ("replicas", replicas),
+            ("selector", Selector(_cluster, name)),
+            ("template", template));
 }

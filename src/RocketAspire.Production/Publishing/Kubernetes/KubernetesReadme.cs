@@ -1,8 +1,7 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Production.Publishing.Kubernetes;
 
-/// <summary>The instructions for operators.</summary>
 internal static class KubernetesReadme
 {
     public static string Write(Publication cluster, IEnumerable<IGrouping<string, NodeFile>> groups) =>

@@ -28,14 +28,10 @@ internal static class NetworkRules
             Map(("from", new[] { Map(("podSelector", Map())), labelled }), ("ports", PortList(ports))),
         ];
         if (cluster.Request.ProxyAddress is not null) rules.Add(Map(("ports", PortList([ProxyFile.RemotingPort, ProxyFile.GrpcPort]))));
-        return Map(
-            ("apiVersion", "networking.k8s.io/v1"),
-            ("kind", "NetworkPolicy"),
-            ("metadata", Metadata(name, Name, "rocketmq")),
-            ("spec", Map(
-                ("podSelector", own),
-                ("policyTypes", new[] { "Ingress" }),
-                ("ingress", rules))));
+        return Manifest("networking.k8s.io/v1", "NetworkPolicy", Metadata(name, Name, "rocketmq"),
+            ("podSelector", own),
+            ("policyTypes", new[] { "Ingress" }),
+            ("ingress", rules));
     }
 
     private static Dictionary<string, object>[] PortList(IEnumerable<int> ports) =>

@@ -1,10 +1,9 @@
-using RocketAspire.Hosting.Engines;
+using RocketAspire.Clusters.Engines;
 using RocketAspire.Production.Publishing.Containers;
 using static RocketAspire.Clusters.Settings.Yaml;
 
 namespace RocketAspire.Production.Publishing.Kubernetes;
 
-/// <summary>The parts that pods have in common.</summary>
 internal static class PodParts
 {
     public const string Volume = "config";
@@ -24,6 +23,9 @@ internal static class PodParts
     private static Dictionary<string, object>? Scraping(int? port) =>
         port is null ? null : Map(("prometheus.io/scrape", "true"), ("prometheus.io/port", $"{port}"));
 
+    public static Dictionary<string, object> Manifest(string apiVersion, string kind, object metadata, params (string, object?)[] spec) =>
+        Map(("apiVersion", apiVersion), ("kind", kind), ("metadata", metadata), ("spec", Map(spec)));
+
     public static Dictionary<string, object> Metadata(string cluster, string component, string? name = null) =>
         Map(("name", name ?? component), ("labels", Labels(cluster, component)));
 
@@ -33,8 +35,6 @@ internal static class PodParts
         (ComponentLabel, component));
 
     /// <summary>A pod as its set makes it: without privileges, as the images' user.</summary>
-    /// <param name="component">What runs in it.</param>
-    /// <param name="graceSeconds">How long it may take to end.</param>
     /// <param name="configMaps">What is mounted together at <see cref="ContainerFiles.ConfigFolder"/>.</param>
     /// <param name="mustSpread">Whether two such pods must not share a machine. Otherwise spreading is only preferred.</param>
     /// <param name="metricsPort">Null when it has no metrics.</param>
@@ -139,11 +139,10 @@ internal static class PodParts
     public static (string, object?) Exec(string[] command) => ("exec", Map(("command", command)));
 
     /// <param name="components">The sets that share the budget; none: the one of that name.</param>
-    public static Dictionary<string, object> Disruption(string cluster, string name, params string[] components) => Map(
-        ("apiVersion", "policy/v1"),
-        ("kind", "PodDisruptionBudget"),
-        ("metadata", Metadata(cluster, name)),
-        ("spec", Map(("maxUnavailable", 1), ("selector", components is [] ? Selector(cluster, name) : AnyOf(cluster, components)))));
+    public static Dictionary<string, object> Disruption(string cluster, string name, params string[] components) =>
+        Manifest("policy/v1", "PodDisruptionBudget", Metadata(cluster, name),
+            ("maxUnavailable", 1),
+            ("selector", components is [] ? Selector(cluster, name) : AnyOf(cluster, components)));
 
     public static Dictionary<string, object> AnyOf(string cluster, IEnumerable<string> components) => Map(
         ("matchLabels", Map(("app.kubernetes.io/instance", cluster))),
@@ -159,30 +158,18 @@ internal static class PodParts
             ("data", files.ToDictionary(f => f.Name, f => (object)f.Text, StringComparer.Ordinal))
         );
 
-    /// <param name="cluster">The cluster's name.</param>
-    /// <param name="component">Whose service it is.</param>
     /// <param name="isHeadless">Whether each pod has a name of its own, also before it is ready, instead of one address for all.</param>
-    /// <param name="ports">Its ports, the same as the pods'.</param>
     public static Dictionary<string, object> Service(
         string cluster,
         string component,
         bool isHeadless,
         params (string Name, int Port)[] ports
     ) =>
-        Map(
-            ("apiVersion", "v1"),
-            ("kind", "Service"),
-            ("metadata", Metadata(cluster, component)),
-            (
-                "spec",
-                Map(
-                    ("clusterIP", isHeadless ? "None" : null),
-                    ("publishNotReadyAddresses", isHeadless ? true : null),
-                    ("selector", Labels(cluster, component)),
-                    ("ports", ports.Select(p => Map(("name", p.Name), ("port", p.Port), ("targetPort", p.Name))).ToArray())
-                )
-            )
-        );
+        Manifest("v1", "Service", Metadata(cluster, component),
+            ("clusterIP", isHeadless ? "None" : null),
+            ("publishNotReadyAddresses", isHeadless ? true : null),
+            ("selector", Labels(cluster, component)),
+            ("ports", ports.Select(p => Map(("name", p.Name), ("port", p.Port), ("targetPort", p.Name))).ToArray()));
 
     private static Dictionary<string, object> Projected(Publication cluster, string[] configMaps)
     {

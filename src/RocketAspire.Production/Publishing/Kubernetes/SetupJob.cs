@@ -7,8 +7,7 @@ using static RocketAspire.Production.Publishing.Kubernetes.PodParts;
 
 namespace RocketAspire.Production.Publishing.Kubernetes;
 
-/// <summary>The Job that creates the declared topics, groups and users.</summary>
-/// <remarks>A deployment's Job keeps old permissions until the services are replaced, whereas an apply by hand must remove them.</remarks>
+/// <summary>A deployment's Job keeps old permissions until the services are replaced, whereas an apply by hand must remove them.</summary>
 internal sealed class SetupJob(Publication publication, string script)
 {
     public const string Name = "setup";
@@ -38,11 +37,11 @@ internal sealed class SetupJob(Publication publication, string script)
     /// <returns>A manifest that needs the folder's ConfigMaps and Secrets.</returns>
     public string OfDeployment((string, object?)[] variables) => Write(Job(Metadata(Cluster, Name, NameInDeployment), PodWith(variables)));
 
-    private static Dictionary<string, object> Job(Dictionary<string, object> metadata, Dictionary<string, object> template) => Map(
-        ("apiVersion", "batch/v1"),
-        ("kind", "Job"),
-        ("metadata", metadata),
-        ("spec", Map(("backoffLimit", 4), ("ttlSecondsAfterFinished", KeptSeconds), ("template", template))));
+    private static Dictionary<string, object> Job(Dictionary<string, object> metadata, Dictionary<string, object> template) =>
+        Manifest("batch/v1", "Job", metadata,
+            ("backoffLimit", 4),
+            ("ttlSecondsAfterFinished", KeptSeconds),
+            ("template", template));
 
     private Dictionary<string, object> PodWith((string, object?)[] variables)
     {

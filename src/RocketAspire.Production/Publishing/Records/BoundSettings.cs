@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
@@ -85,7 +85,6 @@ internal static class BoundSettings
         static int Members(string list) => PeerList.Read(list).Count();
     }
 
-    /// <summary>The value with which a broker runs.</summary>
     public static string ValueOf(PropertiesFile settings, string key)
     {
         var written = settings.Get(key)?.Trim();

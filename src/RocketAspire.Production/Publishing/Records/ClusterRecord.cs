@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
 
-/// <summary>The program that publishes a folder.</summary>
 internal enum Publisher
 {
     AppHost,
@@ -30,15 +29,12 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>The Aspire environment to which the folder belongs, in lower case. Null until one has claimed it.</summary>
     public string? Environment { get; init; }
 
-    /// <inheritdoc cref="PublishRequest.CarriesFiles"/>
     public bool CarriesFiles => Active.Any(static node => Revisions.IsCarried(node.Revision));
 
-    /// <inheritdoc cref="PublishRequest.SharesMachines"/>
     public bool SharesMachines { get; init; }
 
     public bool HasDashboard { get; init; }
 
-    /// <summary>Whether the start scripts have the <see cref="OffsetsRepair"/>.</summary>
     public bool RepairsOffsets { get; init; }
 
     /// <summary>Whether the user has chosen to do without that repair, also on a later release that needs it.</summary>
@@ -53,7 +49,6 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>Null: the usual number.</summary>
     public int? BrokerCpus { get; init; }
 
-    /// <inheritdoc cref="PublishRequest.ProxyAddress"/>
     public string? ProxyAddress { get; init; }
 
     public int PortOffset { get; init; }
@@ -70,7 +65,6 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary><c>host:port</c> of each proxy.</summary>
     public IReadOnlyList<string> Proxies { get; init; } = [];
 
-    /// <inheritdoc cref="RecordedNode.Revision"/>
     public string? ProxyRevision { get; init; }
 
     /// <summary>The names of the variables in the file of secrets.</summary>
@@ -82,7 +76,6 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>Whether brokers may still know only an earlier account of the nodes, although they are to get a new one.</summary>
     public bool RotatesSecret => Secrets.Contains(PublishedSecrets.FormerKeyVariable) && Secrets.Contains(PublishedSecrets.KeyVariable);
 
-    /// <summary>The nodes that are to run.</summary>
     public IEnumerable<RecordedNode> Active => Nodes.Where(static node => !node.IsRetired);
 
     /// <summary>The <c>ROCKETMQ_HOME</c> of a host's first installation.</summary>

@@ -6,7 +6,6 @@ using RocketAspire.Protocol.Input;
 namespace RocketAspire.Production.Publishing.Records;
 
 /// <summary>What an output folder tells of the cluster that may run from it.</summary>
-/// <param name="Path">The folder's full path.</param>
 internal sealed record FormerFolder(string Path)
 {
     private const int MaxFileBytes = 16 << 20;
@@ -33,7 +32,6 @@ internal sealed record FormerFolder(string Path)
     public static FormerFolder Of(ClusterRecord record) => None with { Record = record };
 
     /// <summary>Reads the record, or derives one from the files of a release that wrote none.</summary>
-    /// <exception cref="RocketMQSettingException">The folder has a cluster that can't be read.</exception>
     public static FormerFolder Open(string path)
     {
         if (!Directory.Exists(path)) return new(path);
@@ -59,13 +57,17 @@ internal sealed record FormerFolder(string Path)
     }
 
     /// <summary>Editors and checkouts change encodings and line endings.</summary>
-    /// <exception cref="IOException">The file can't be read, or is larger than any that a publish writes.</exception>
     public static string ReadText(string file)
     {
         if (new FileInfo(file).Length > MaxFileBytes)
             throw new IOException($"{file} has more than {MaxFileBytes >> 20} MB; restore it from version control");
-        return WrittenText.Decode(File.ReadAllBytes(file)).Text.ReplaceLineEndings("\n");
+        var written = WrittenText.Decode(File.ReadAllBytes(file));
+        if (written.DoubtfulLine() is { } line) throw new IOException($"{file}:{line}: {WrittenText.NotUtf8}");
+        return written.Text.ReplaceLineEndings("\n");
     }
+
+    /// <summary>Whether the folder has published another value of this secret.</summary>
+    public bool HasOther((string Name, string Value) secret) => Secrets.GetValueOrDefault(secret.Name, secret.Value) != secret.Value;
 
     /// <summary>The folder of a cluster that has no data to protect. It keeps its secrets.</summary>
     public FormerFolder WithoutRecord() => this with { Record = null };
@@ -73,7 +75,6 @@ internal sealed record FormerFolder(string Path)
     public FormerFolder With(ClusterRecord record) => this with { Record = record };
 
     /// <summary>The topics, groups and accounts of the last publish; null when it has declared none.</summary>
-    /// <exception cref="RocketMQSettingException">Their file can't be read.</exception>
     public DeclarationSet? ReadDeclarations()
     {
         var file = System.IO.Path.Combine(Path, Publication.TopicsName);

@@ -17,7 +17,6 @@ internal static class HostReplacement
     private static readonly string[] AddressKeys =
         [.. BoundSettings.Addresses, "namesrvAddr", "controllerAddr", "dLegerPeers", "controllerDLegerPeers"];
 
-    /// <exception cref="RocketMQSettingException">The folder's cluster has no such host, or the plan still names it.</exception>
     public static FormerFolder Apply(FormerFolder folder, PublishRequest request)
     {
         if (request.ReplacedHosts.Count == 0) return folder;
@@ -37,7 +36,6 @@ internal static class HostReplacement
         return folder.With(record);
     }
 
-    /// <summary>The lines for the summary of the publish.</summary>
     public static IEnumerable<string> Notes(ClusterRecord record, IReadOnlyDictionary<string, string> replaced)
     {
         var groups = record.Active.Where(static node => !node.IsNameServer).GroupBy(static node => node.Group);
@@ -46,7 +44,6 @@ internal static class HostReplacement
         foreach (var line in replaced.SelectMany(pair => Advice(record, pair.Key, pair.Value))) yield return line;
     }
 
-    /// <summary>What is left to the operator.</summary>
     public static IEnumerable<string> Advice(ClusterRecord record, string old, string host)
     {
         yield return $"if {old} returns, its nodes would compete with those of {host}: keep it off the network, {EndNodes}; "

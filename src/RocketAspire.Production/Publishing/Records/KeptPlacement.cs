@@ -1,7 +1,6 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
@@ -25,7 +24,6 @@ internal sealed class KeptPlacement : Placement
     private readonly HashSet<(string Host, string Folder)> _folders = [];
 
     /// <param name="usual">The placement of a first publish, for hosts or Compose.</param>
-    /// <exception cref="RocketMQSettingException">An assignment can't be followed.</exception>
     public KeptPlacement(Placement usual, ClusterPlan plan, PublishRequest request)
     {
         (_usual, _request) = (usual, request);

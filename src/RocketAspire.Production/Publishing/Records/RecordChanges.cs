@@ -1,6 +1,5 @@
 namespace RocketAspire.Production.Publishing.Records;
 
-/// <summary>Tells what a publish changes in a cluster that may run.</summary>
 internal static class RecordChanges
 {
     /// <summary>The lines of the summary; none when the records describe the same cluster.</summary>

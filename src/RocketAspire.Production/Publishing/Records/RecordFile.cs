@@ -2,24 +2,20 @@ using System.Globalization;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
 using static RocketAspire.Clusters.Settings.Yaml;
 
 namespace RocketAspire.Production.Publishing.Records;
 
-/// <summary>Reads and writes the record of a published folder.</summary>
 internal static class RecordFile
 {
     public const string Name = RecordedRelease.RecordName;
 
-    /// <summary>A comment, because released tools refuse a record with a field that they don't know.</summary>
+    /// <summary>Stored records have this fact in a comment, not in a field.</summary>
     public const string EnvironmentMark = "# Aspire environment: ";
 
-    /// <inheritdoc cref="EnvironmentMark"/>
     private const string ReplacedMark = "# Replaced host: ";
 
-    /// <inheritdoc cref="EnvironmentMark"/>
     private const string PublisherMark = "# Published by: ";
 
     private const string Header = """
@@ -95,7 +91,6 @@ internal static class RecordFile
                 ("settings", Map([.. OwnSettings(node).Except(node.IsNameServer ? [] : common)])))).ToArray()))) + End + "\n";
     }
 
-    /// <exception cref="RocketMQSettingException">The text is no record; the message names the line.</exception>
     public static ClusterRecord Read(string text, string shown)
     {
         var document = TopicsFile.Parse(text, shown, whenEmpty: "restore it from version control");
@@ -138,7 +133,6 @@ internal static class RecordFile
         };
     }
 
-    /// <summary>The rest of each comment that begins with the mark.</summary>
     private static IEnumerable<string> Marked(string text, string mark) => text.Split('\n', StringSplitOptions.TrimEntries)
         .Where(line => line.StartsWith(mark, StringComparison.Ordinal)).Select(line => line[mark.Length..].Trim());
 

@@ -1,11 +1,9 @@
 using System.Globalization;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Publishing.Records;
 
-/// <summary>A name server or broker as it was published.</summary>
 /// <param name="Host">The address of its machine, or its name in the network of containers.</param>
 /// <param name="Settings">Its settings file, without secrets.</param>
 internal sealed record RecordedNode(string Name, string Host, bool IsNameServer, PropertiesFile Settings)
@@ -31,7 +29,6 @@ internal sealed record RecordedNode(string Name, string Host, bool IsNameServer,
     /// <summary>Whether a publish has removed it. Its store stays, so no other node may take its place.</summary>
     public bool IsRetired { get; init; }
 
-    /// <summary>Null for a name server.</summary>
     public string? Group => Broker?.BrokerName;
 
     public string Role => Broker?.Role ?? NodeFile.NameServerRole;
@@ -45,7 +42,6 @@ internal sealed record RecordedNode(string Name, string Host, bool IsNameServer,
     /// <summary>Whether this name server has a controller, whose log decides which node of a group is the master.</summary>
     public bool HasController => IsNameServer && ControllerRules.AddressOf(Settings) is not null;
 
-    /// <summary>The same node on another host.</summary>
     public RecordedNode At(string host, PropertiesFile settings) =>
         this with { Host = host, Settings = settings, Broker = IsNameServer ? null : new(Name, host, settings) };
 

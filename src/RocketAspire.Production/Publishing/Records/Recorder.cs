@@ -106,7 +106,7 @@ internal sealed class Recorder(Publication cluster)
         if (cluster.RepairsOffsets && !nodes[0].IsNameServer) settings += "offsets repair\n";
         if (nodes[0].IsNameServer) return Revision(settings, NodeMemory.OfOther(_request.Containers));
 
-        // Released revisions have this value for the default memory of hosts.
+        // Stored revisions have this value for the default memory of hosts. Another one would restart their brokers.
         var hasDefaultOfHosts = _request.Target == PublishTarget.Hosts && !_request.Containers.IsHeapChosen;
         var memory = hasDefaultOfHosts ? NodeMemory.Of(NodeMemory.BrokerHeap) : NodeMemory.OfBroker(_request.Containers);
         return Revision(settings, memory, _request.BrokerCpus, cluster.Rules, cluster.PeersOf(nodes[0]), SecretsRevision());
@@ -130,10 +130,8 @@ internal sealed class Recorder(Publication cluster)
 
     private int SecretsRevision()
     {
-        var former = _request.Former.Secrets;
         var read = cluster.NodeVariables.ToList();
-        var hasChanged = cluster.Secrets.All.Any(pair =>
-            read.Contains(pair.Name) && former.TryGetValue(pair.Name, out var value) && value != pair.Value);
+        var hasChanged = cluster.Secrets.All.Any(pair => read.Contains(pair.Name) && _request.Former.HasOther(pair));
         var isNew = _old is not null && read.Except(_old.Secrets).Any();
         return (_old?.SecretsRevision ?? 0) + (hasChanged || isNew ? 1 : 0);
     }

@@ -37,7 +37,6 @@ internal static class ReleaseChange
         }
     }
 
-    /// <summary>The lines of the summary.</summary>
     public static IEnumerable<string> Notes(ClusterRecord old, Publication cluster)
     {
         var now = cluster.Record;

@@ -3,8 +3,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Accounts;
 using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Protocol.Config;
@@ -115,11 +113,12 @@ internal static class RenewalRules
         }
 
         var first = nodes[0].Broker!;
-        var kind = KindOf(first);
-        if (planned.GetType() != kind)
+        var kind = Describe(first.IsControlled, first.IsDLedger);
+        var plannedKind = Describe(planned is ControllerGroup, planned is DLedgerGroup);
+        if (plannedKind != kind)
         {
             var way = isRetired ? "give the new group another name" : SafeWay(name);
-            return $"{name} has the stores of {Describe(kind)}, and as {Describe(planned.GetType())} it would lose their messages; {way}";
+            return $"{name} has the stores of {kind}, and as {plannedKind} it would lose their messages; {way}";
         }
 
         if (MayResize(first, nodes.Count, planned.Size)) return null;
@@ -133,18 +132,10 @@ internal static class RenewalRules
         return true;
     }
 
-    private static Type KindOf(BrokerNode member)
+    private static string Describe(bool isControlled, bool isDLedger)
     {
-        if (member.IsControlled) return typeof(ControllerGroup);
-        if (member.IsDLedger) return typeof(DLedgerGroup);
-        return typeof(MasterSlaveGroup);
-    }
-
-    private static string Describe(Type kind)
-    {
-        if (kind == typeof(DLedgerGroup)) return "a DLedger group";
-        if (kind == typeof(ControllerGroup)) return "a group with controllers";
-        return "a master";
+        if (isControlled) return "a group with controllers";
+        return isDLedger ? "a DLedger group" : "a master";
     }
 
     private static IEnumerable<string> OfHosts(ClusterPlan plan, PublishRequest request, ClusterRecord record)

@@ -3,7 +3,6 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Production.Publishing.Compose;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Protocol.Config;
@@ -127,13 +126,13 @@ internal static partial class UnrecordedFolder
         [
             .. from service in services
                let name = $"{service.Key}"
-               let launcher = Launcher().Match($"{Child(service.Value, "command")}").Value
+               let launcher = Launcher().Match($"{Yaml.Child(service.Value, "command")}").Value
                where launcher.Length > 0
                let isNameServer = launcher == "mqnamesrv"
                select Node(name, name, isNameServer, Text(folder, "conf", name, name + (isNameServer ? ".conf" : ".properties")))
                    with { Volume = name },
         ];
-        var pinned = Child(root, "name")?.ToString();
+        var pinned = Yaml.Child(root, "name")?.ToString();
         return new(NameOf(nodes), PublishTarget.Compose, nodes)
         {
             Image = $"{services[nodes[0].Name]["image"]}",
@@ -151,9 +150,9 @@ internal static partial class UnrecordedFolder
     {
         var listed = ((YamlSequenceNode)Documents(Text(folder, "kustomization.yaml")).First()["resources"]).Select(static one => $"{one}");
         var texts = listed.Where(name => name.EndsWith(".yaml", StringComparison.Ordinal)).Select(name => Text(folder, name)).ToList();
-        var objects = texts.SelectMany(Documents).ToLookup(static one => $"{Child(one, "kind")}");
+        var objects = texts.SelectMany(Documents).ToLookup(static one => $"{Yaml.Child(one, "kind")}");
         var sets = objects["StatefulSet"]
-            .Where(static set => $"{Child(set["metadata"], "labels")}".Contains("rocketmq", StringComparison.Ordinal))
+            .Where(static set => $"{Yaml.Child(set["metadata"], "labels")}".Contains("rocketmq", StringComparison.Ordinal))
             .ToList();
         List<RecordedNode> nodes =
         [
@@ -178,7 +177,7 @@ internal static partial class UnrecordedFolder
     private static RecordedNode OfPod(string set, int member, YamlNode files, YamlNode claim)
     {
         var (pod, isNameServer) = ($"{set}-{member}", set == KubernetesPlacement.NameServers);
-        var text = $"{(isNameServer ? Child(files, pod + ".conf") ?? files[set + ".conf"] : files[pod + ".properties"])}";
+        var text = $"{(isNameServer ? Yaml.Child(files, pod + ".conf") ?? files[set + ".conf"] : files[pod + ".properties"])}";
         var name = isNameServer
             ? NodeNames.OfNameServer(member)
             : NodeNames.OfBroker(set, member, Node(pod, pod, isNameServer, text).Broker!.HasElectedMaster);
@@ -186,7 +185,7 @@ internal static partial class UnrecordedFolder
         {
             Volume = $"{PodParts.Data}-{pod}",
             ClaimSize = $"{claim["resources"]["requests"]["storage"]}",
-            ClaimClass = Child(claim, "storageClassName")?.ToString(),
+            ClaimClass = Yaml.Child(claim, "storageClassName")?.ToString(),
         };
     }
 
@@ -209,9 +208,6 @@ internal static partial class UnrecordedFolder
         stream.Load(new StringReader(text));
         return stream.Documents.Select(static document => document.RootNode);
     }
-
-    private static YamlNode? Child(YamlNode node, string key) =>
-        node is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
 
     [GeneratedRegex(@"\bmq(namesrv|broker)\b")]
     private static partial Regex Launcher();

@@ -1,8 +1,8 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Platform;
 using RocketAspire.Production.Running;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
@@ -48,9 +48,9 @@ internal sealed record ConsumersAhead(
         from end in Ends
         where Clients.Contains(end.Key.Group)
         select $"if {end.Key.Group} was running and wasn't moved back, stop it once {BrokerGroup} has a master, and run: rocketmq offset "
-            + $"set {end.Key.Group} {end.Key.Topic} --broker {BrokerGroup} --queue {end.Key.Queue} --offset {end.Value}";
+            + $"set {Shell.Word(end.Key.Group)} {Shell.Word(end.Key.Topic)} --broker {BrokerGroup} --queue {end.Key.Queue} "
+            + $"--offset {end.Value}";
 
-    /// <summary>One line for each running group.</summary>
     public IEnumerable<string> Warnings() => Clients.Select(group =>
         $"the consumers of {group.Key} are beyond the end of {BrokerGroup} and must restart: {string.Join(", ", group)}; best stop them "
         + $"until the recovery ends; otherwise it moves the group back to {Since:u}");

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Production.Recovery.Masters;
 

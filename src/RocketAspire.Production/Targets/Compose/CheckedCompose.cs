@@ -17,12 +17,11 @@ internal sealed class CheckedCompose(ComposeTarget target, IDeployContext contex
 
     private List<ComposeContainer> Nodes => [.. state.Containers.Where(one => target.NodeNames.Contains(one.Service))];
 
-    /// <summary>Whether a node ran at the time of the check.</summary>
     private bool IsRunning => Nodes.Exists(static node => node.IsRunning);
 
     private bool HasSetup => Cluster.Content.Files.Any(static file => file.Path == SetupScript.Name);
 
-    private string RestartOptions => engine.Program.Words[0] == "docker" ? "" : $" --with \"{engine.Program} compose\"";
+    private string RestartOptions => engine.Program.Words[0] == "docker" ? "" : " --with " + engine.Program.With("compose").AsArgument();
 
     public override async Task<CheckedTarget> RemoveEmptyNodesAsync()
     {

@@ -5,7 +5,6 @@ using RocketAspire.Production.Publishing;
 
 namespace RocketAspire.Production.Targets.Compose;
 
-/// <summary>A container of a Compose project, as <c>container inspect</c> describes it.</summary>
 internal sealed class ComposeContainer(JsonNode json)
 {
     public const string ProjectLabel = "com.docker.compose.project";

@@ -9,7 +9,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Targets.Compose;
 
-/// <summary>Replaces one container at a time with Compose.</summary>
 internal sealed partial class ComposeDeployment(FormerFolder folder, OuterProgram program) : Deployment(folder)
 {
     private const string Proxy = ComposePublisher.ProxyName;

@@ -3,7 +3,6 @@ using RocketAspire.Production.Publishing.Compose;
 
 namespace RocketAspire.Production.Targets.Compose;
 
-/// <summary>What <c>up</c> does with a container that exists.</summary>
 internal enum Recreation
 {
     IfChanged,

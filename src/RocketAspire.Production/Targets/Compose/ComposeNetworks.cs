@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Production.Deploying;
 using YamlDotNet.RepresentationModel;
 
@@ -43,22 +44,16 @@ internal sealed class ComposeNetworks(IDeployContext context, DeployedCluster cl
 
     private static YamlMappingNode RootOf(YamlStream yaml) => (YamlMappingNode)yaml.Documents[0].RootNode;
 
-    private static YamlNode? Child(YamlNode? parent, string key)
-    {
-        if (parent is not YamlMappingNode map) return null;
-        return map.Children.TryGetValue(key, out var child) ? child : null;
-    }
-
     private IEnumerable<string> Files() =>
         context.ServicesFolders.Select(static folder => Path.Combine(folder, FileName)).Where(File.Exists);
 
     /// <returns>The key under which the file has the cluster's network; null when it lacks that network.</returns>
     private string? KeyOf(YamlMappingNode root)
     {
-        if (Child(root, Networks) is not YamlMappingNode networks) return null;
+        if (Yaml.Child(root, Networks) is not YamlMappingNode networks) return null;
         foreach (var (key, network) in networks.Children)
         {
-            var name = Child(network, "name") ?? key;
+            var name = Yaml.Child(network, "name") ?? key;
             if (name.ToString() == Network) return key.ToString();
         }
 
@@ -74,7 +69,7 @@ internal sealed class ComposeNetworks(IDeployContext context, DeployedCluster cl
         if (key is null)
         {
             key = Network;
-            var networks = Child(root, Networks) as YamlMappingNode ?? [];
+            var networks = Yaml.Child(root, Networks) as YamlMappingNode ?? [];
             root.Children[Networks] = networks;
             networks.Add(key, new YamlMappingNode { { "name", Network }, { "external", "true" } });
         }
@@ -82,9 +77,9 @@ internal sealed class ComposeNetworks(IDeployContext context, DeployedCluster cl
         List<string> joined = [];
         foreach (var name in cluster.Services)
         {
-            if (Child(Child(root, "services"), name.ToLowerInvariant()) is not YamlMappingNode service) continue;
-            if (Child(service, "network_mode") is not null) continue;
-            var list = Child(service, Networks) as YamlSequenceNode ?? new("default");
+            if (Yaml.Child(Yaml.Child(root, "services"), name.ToLowerInvariant()) is not YamlMappingNode service) continue;
+            if (Yaml.Child(service, "network_mode") is not null) continue;
+            var list = Yaml.Child(service, Networks) as YamlSequenceNode ?? new("default");
             service.Children[Networks] = list;
             if (!list.Children.Contains(key)) list.Add(key);
             joined.Add(name);

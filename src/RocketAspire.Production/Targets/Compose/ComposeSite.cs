@@ -18,13 +18,8 @@ internal sealed class ComposeSite(IDeployContext context) : DeploySite
 
     public override DeployTarget TargetOf(DeployedCluster cluster) => new ComposeTarget(cluster);
 
-    public async Task<OuterProgram> EngineAsync()
-    {
-        if (_engine is not null) return _engine;
-        var program = await context.ContainerEngineAsync().ConfigureAwait(false);
-        _engine = ProgramOf(context, [program]);
-        return _engine;
-    }
+    public async Task<OuterProgram> EngineAsync() =>
+        _engine ??= ProgramOf(context, [await context.ContainerEngineAsync().ConfigureAwait(false)]);
 
     public override async Task<SiteState?> ReadAsync(string project)
     {

@@ -28,7 +28,10 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
         var state = await engine.Site.StateAsync(Cluster.Project).ConfigureAwait(false);
         if (!state.IsEmpty)
         {
-            DemandOwnMark(engine, state.Owner);
+            var volume = ComposeSite.OwnerVolume(Cluster.Project);
+            var marking = $"{engine.Program} volume rm {volume} and "
+                + $"{engine.Program} volume create --label {DeploySite.OwnerKey}={Cluster.Application.Mark} {volume}";
+            DemandOwnMark(state.Owner, OwnProjectAdvice, marking);
             DemandOwnCluster(state);
         }
 
@@ -38,7 +41,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
     public override Task JoinServicesAsync(IDeployContext context)
     {
         if (!NeedsNetwork) return Task.CompletedTask;
-        // A released pipeline may connect its services in another way, and Compose would refuse them without this network.
+        // Without an environment, a pipeline may connect its services itself. Compose would refuse them without this network.
         if (Cluster.Record.Environment is null) return AdmitServicesAsync(context);
         new ComposeNetworks(context, Cluster).Join();
         return Task.CompletedTask;
@@ -75,21 +78,6 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
             await removal.AskAsync().ConfigureAwait(false);
             throw;
         }
-    }
-
-    private void DemandOwnMark(ComposeEngine engine, string? owner)
-    {
-        if (owner is null || Cluster.Application.Owns(owner)) return;
-
-        var message = $"{Place} belongs to {owner}; {OwnProjectAdvice}";
-        if (Cluster.Application.HasEnvironmentOf(owner))
-        {
-            var volume = ComposeSite.OwnerVolume(Cluster.Project);
-            message += $". If you have renamed the AppHost, run {engine.Program} volume rm {volume} and "
-                + $"{engine.Program} volume create --label {DeploySite.OwnerKey}={Cluster.Application.Mark} {volume}";
-        }
-
-        throw new RocketMQSettingException(message);
     }
 
     private void DemandOwnCluster(ComposeState state)

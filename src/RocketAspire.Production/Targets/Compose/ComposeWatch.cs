@@ -16,7 +16,6 @@ internal sealed class ComposeWatch(ComposeSite site, DeployedCluster cluster, IR
 
     private int _failedLooks;
 
-    /// <exception cref="RocketMQSettingException">The command has failed, or can't succeed.</exception>
     public async Task RunAsync(OuterProgram command)
     {
         var before = (await site.ContainersAsync(cluster.Project).ConfigureAwait(false))

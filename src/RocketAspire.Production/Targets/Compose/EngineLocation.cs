@@ -19,17 +19,17 @@ internal sealed class EngineLocation(OuterProgram compose, IReadOnlyList<int> po
         // Another cluster may have the same ports on this machine.
         _mayBeRemote ??= MayBeRemoteAsync();
         if (await _mayBeRemote.WaitAsync(token)) return false;
-        var open = await Task.WhenAll(ports.Select(port => IsOpenAsync(port, token)));
+        var open = await Task.WhenAll(ports.Select(port => IsOpenAsync(new(IPAddress.Loopback, port), token)));
         _isLocal |= open.Contains(true);
         return _isLocal;
     }
 
-    private static async Task<bool> IsOpenAsync(int port, CancellationToken token)
+    public static async Task<bool> IsOpenAsync(IPEndPoint endpoint, CancellationToken token)
     {
-        using var client = new TcpClient(AddressFamily.InterNetwork);
+        using var client = new TcpClient(endpoint.AddressFamily);
         try
         {
-            await client.ConnectAsync(IPAddress.Loopback, port, token);
+            await client.ConnectAsync(endpoint, token);
             return true;
         }
         catch (SocketException)

@@ -43,16 +43,13 @@ internal sealed record KubernetesDriver(OuterProgram Kubectl, TimeProvider Time)
 
     public OuterProgram Rollout(string verb, string name) => Kubectl.With("rollout", verb, name);
 
-    /// <exception cref="RocketMQSettingException">Kubernetes doesn't answer.</exception>
     public async Task<KubernetesObject> GetAsync(params string[] what) =>
         KubernetesObject.Parse(await Kubectl.DemandAsync(["get", .. what, "-o", "json"]).ConfigureAwait(false));
 
-    /// <inheritdoc cref="GetAsync"/>
     public async Task<List<KubernetesObject>> ListAsync(params string[] what) =>
         [.. (await GetAsync(what).ConfigureAwait(false))["items"].Items];
 
     /// <summary>Empty when it doesn't exist, or when this user may not read it.</summary>
-    /// <exception cref="RocketMQSettingException">Kubernetes doesn't answer.</exception>
     public async Task<KubernetesObject> FindAsync(params string[] what)
     {
         var answer = await Kubectl.AskAsync(["get", .. what, "--ignore-not-found", "-o", "json"]).ConfigureAwait(false);
@@ -61,7 +58,6 @@ internal sealed record KubernetesDriver(OuterProgram Kubectl, TimeProvider Time)
             $"kubectl can't read {string.Join(' ', what)}: {answer.Reason}", RocketMQSettingException.Machine);
     }
 
-    /// <exception cref="RocketMQSettingException">Kubernetes refuses the object.</exception>
     public async Task CreateAsync(string manifest, params string[] options)
     {
         var file = Path.GetTempFileName();

@@ -33,7 +33,6 @@ internal sealed class KubernetesObject(JsonNode? node)
 
     public bool IsNodeSet => Kind == "StatefulSet" && IsOfCluster;
 
-    /// <summary>Whether it is the pod of a name server or a broker.</summary>
     public bool IsNode => Kind == "Pod" && IsOfCluster && Label("statefulset.kubernetes.io/pod-name").Length > 0;
 
     public bool IsOfNameServers => Component == KubernetesPlacement.NameServers;
@@ -45,7 +44,6 @@ internal sealed class KubernetesObject(JsonNode? node)
 
     public bool IsReady => Condition("Ready").Exists;
 
-    /// <summary>The states of a pod's containers.</summary>
     public IEnumerable<KubernetesObject> States =>
         this["status", "initContainerStatuses"].Items.Concat(this["status", "containerStatuses"].Items);
 
@@ -67,7 +65,6 @@ internal sealed class KubernetesObject(JsonNode? node)
 
     public string? Annotation(string key) => this["metadata", "annotations", key].Text is { Length: > 0 } value ? value : null;
 
-    /// <summary>The item of a list that has this name.</summary>
     public KubernetesObject Named(string name) => First(Items.Where(item => item["name"].Text == name));
 
     /// <summary>Empty unless the condition is true.</summary>

@@ -16,7 +16,6 @@ internal sealed record KubernetesRemark(string Subject, string Reason, string Me
     public bool Says(string words) => Message.Contains(words, StringComparison.Ordinal);
 }
 
-/// <summary>What keeps a pod from running.</summary>
 /// <param name="What">The object and its trouble. It stays the same while the trouble lasts.</param>
 /// <param name="Reason">In Kubernetes' words.</param>
 /// <param name="Timeout">How long it may last.</param>

@@ -4,7 +4,6 @@ using RocketAspire.Production.Publishing.Kubernetes;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
 
-/// <summary>One run of the set-up Job.</summary>
 /// <param name="onLine">Gets each line of its log once.</param>
 internal sealed class KubernetesSetup(KubernetesDriver driver, string cluster, Func<string, Task> onLine)
 {
@@ -22,7 +21,6 @@ internal sealed class KubernetesSetup(KubernetesDriver driver, string cluster, F
         "delete", "jobs", "-l", $"{KubernetesDriver.OfCluster},{PodParts.ComponentLabel}={SetupJob.Name}", "--cascade=foreground");
 
     /// <returns>The answer to the last request for its log.</returns>
-    /// <exception cref="RocketMQSettingException">It has failed, or can't succeed.</exception>
     public async Task<ProgramAnswer> RunAsync(string manifest, KubernetesWatch watch)
     {
         await RemoveJobsAsync(driver).ConfigureAwait(false);

@@ -8,8 +8,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
 
-/// <summary>What a namespace has.</summary>
-/// <param name="Objects">Its sets, claims and pods.</param>
 /// <param name="Secrets">Those that the nodes read at their start.</param>
 /// <param name="WhyBarred">Null when kubectl may read the namespace.</param>
 internal sealed record KubernetesState(List<KubernetesObject> Objects, string? Owner, Dictionary<string, string> Secrets, string? WhyBarred)
@@ -20,7 +18,6 @@ internal sealed record KubernetesState(List<KubernetesObject> Objects, string? O
             || (one.IsClaim && one.Name.Contains(KubernetesPlacement.NameServers, StringComparison.Ordinal))));
 }
 
-/// <summary>The Kubernetes to which Aspire deploys.</summary>
 internal sealed class KubernetesSite(IDeployContext context) : DeploySite
 {
     public const string NodeKinds = "statefulsets,persistentvolumeclaims,pods";
@@ -44,7 +41,6 @@ internal sealed class KubernetesSite(IDeployContext context) : DeploySite
         };
     }
 
-    /// <exception cref="RocketMQSettingException">Kubernetes doesn't answer.</exception>
     public async Task<KubernetesState> StateAsync(string name)
     {
         var found = await In(name).Kubectl.AskAsync("get", NodeKinds, "-o", "json").ConfigureAwait(false);

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Production.Publishing.Records;
@@ -23,7 +23,6 @@ internal sealed class KubernetesStores(KubernetesDriver driver, ClusterRecord re
     private string _image = record.Image ?? UsualImage;
 
     /// <param name="stopped">The pods that the caller has removed, which tell the machine of each claim.</param>
-    /// <exception cref="RocketMQSettingException">A claim can't be read.</exception>
     public async Task<bool> AreEmptyAsync(List<KubernetesObject> stopped)
     {
         try

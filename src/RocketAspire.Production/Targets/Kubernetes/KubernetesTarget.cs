@@ -5,7 +5,6 @@ using RocketAspire.Production.Publishing.Kubernetes;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
 
-/// <summary>A namespace for the cluster alone, which a deployment reaches with kubectl.</summary>
 internal sealed partial class KubernetesTarget(DeployedCluster cluster) : DeployTarget(cluster)
 {
     public override string Place => "the namespace " + Cluster.Project;
@@ -27,7 +26,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster) : Deploy
         var hasCluster = state.HasCluster || state.Objects.Exists(IsRecordedClaim);
         if (hasCluster)
         {
-            DemandOwnMark(site, state.Owner);
+            DemandOwnMark(state.Owner, OwnNamespaceAdvice, $"{site.Kubectl.With(Marking)}");
             DemandOwnCluster(state);
         }
 
@@ -82,15 +81,6 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster) : Deploy
 
     /// <summary>A restored claim may have no label, so only its name tells that it is the cluster's.</summary>
     private bool IsRecordedClaim(KubernetesObject one) => one.IsClaim && Cluster.Record.Nodes.Any(node => node.Volume == one.Name);
-
-    private void DemandOwnMark(KubernetesSite site, string? owner)
-    {
-        if (owner is null || Cluster.Application.Owns(owner)) return;
-
-        var message = $"{Place} belongs to {owner}; {OwnNamespaceAdvice}";
-        if (Cluster.Application.HasEnvironmentOf(owner)) message += $". If you have renamed the AppHost, run {site.Kubectl.With(Marking)}";
-        throw new RocketMQSettingException(message);
-    }
 
     private void DemandOwnCluster(KubernetesState state)
     {

@@ -27,7 +27,6 @@ internal sealed class KubernetesWatch(
 
     /// <param name="wait">The arguments of a kubectl command that succeeds when the wait is over.</param>
     /// <param name="hasEnded">Asked between two waits, because a slow credential plugin can use up the time of each.</param>
-    /// <exception cref="RocketMQSettingException">The wait can't succeed, or Kubernetes doesn't answer.</exception>
     public async Task UntilAsync(string[] wait, Func<Task<bool>>? hasEnded = null)
     {
         var since = driver.Time.GetTimestamp();

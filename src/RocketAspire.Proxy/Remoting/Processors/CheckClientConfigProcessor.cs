@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -8,13 +9,8 @@ namespace RocketAspire.Proxy.Remoting.Processors;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/remoting/activity/ClientManagerActivity.java
 /// </remarks>
-internal sealed class CheckClientConfigProcessor : IRequestProcessor
+internal sealed class CheckClientConfigProcessor() : ImmediateProcessor(RequestCode.CheckClientConfig)
 {
-    public int Code => RequestCode.CheckClientConfig;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => new(ProxyAnswers.Of(ResponseCode.Success, ""));
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request) =>
+        ProxyAnswers.Of(ResponseCode.Success, "");
 }

@@ -1,7 +1,7 @@
 using System.Net;
+using RocketAspire.Client;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -9,19 +10,13 @@ namespace RocketAspire.Proxy.Remoting.Processors;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/remoting/activity/ClientManagerActivity.java
 /// </remarks>
-internal sealed class HeartBeatProcessor(Members members) : IRequestProcessor
+internal sealed class HeartBeatProcessor(Members members) : ImmediateProcessor(RequestCode.HeartBeat)
 {
-    public int Code => RequestCode.HeartBeat;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var heartbeat = HeartbeatData.Decode(request.Body.Span);
         var language = LanguageNames.Of(request.Language);
         members.Register(connection, new(heartbeat.ClientId, connection.RemoteAddress, language, request.Version), heartbeat);
-        return new(ProxyAnswers.Of(ResponseCode.Success, ""));
+        return ProxyAnswers.Of(ResponseCode.Success, "");
     }
 }

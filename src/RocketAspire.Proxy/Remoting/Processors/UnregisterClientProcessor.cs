@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -8,18 +9,13 @@ namespace RocketAspire.Proxy.Remoting.Processors;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/remoting/activity/ClientManagerActivity.java
 /// </remarks>
-internal sealed class UnregisterClientProcessor(Members members, TransactionGroups transactions) : IRequestProcessor
+internal sealed class UnregisterClientProcessor(Members members, TransactionGroups transactions)
+    : ImmediateProcessor(RequestCode.UnregisterClient)
 {
-    public int Code => RequestCode.UnregisterClient;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         members.Unregister(connection, request.ExtFields["producerGroup"], request.ExtFields["consumerGroup"]);
         transactions.RemoveAbsent();
-        return new(ProxyAnswers.Of(ResponseCode.Success, ""));
+        return ProxyAnswers.Of(ResponseCode.Success, "");
     }
 }

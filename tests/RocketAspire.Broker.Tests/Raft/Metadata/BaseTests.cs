@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Raft.Metadata;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
@@ -7,12 +8,13 @@ namespace RocketAspire.Broker.Tests.Raft.Metadata;
 /// <summary>Nodes whose log is not all there: base transfer, retention, logs that are gone, and lives before the group.</summary>
 public sealed class BaseTests
 {
+    private readonly PowerLossDevice _device = new();
+
     [Fact]
     public async Task Old_log_files_go_only_as_far_as_the_tables_are_saved_and_a_restart_needs_none_of_them()
     {
-        var device = new PowerLossDevice();
         string[] before;
-        await using (var node = await MetadataNode.OpenAsync(device))
+        await using (var node = await MetadataNode.OpenAsync(_device))
         {
             node.Confirms = true;
             await node.LeadAsync(1);
@@ -29,7 +31,7 @@ public sealed class BaseTests
             before = MetadataNode.Picture(node.Metadata.Committed);
         }
 
-        await using var again = await MetadataNode.OpenAsync(device);
+        await using var again = await MetadataNode.OpenAsync(_device);
         await again.ConfirmAsync();
         Assert.Null(again.Metadata.Problem);
         Assert.Equal(before, MetadataNode.Picture(again.Live));
@@ -132,8 +134,7 @@ public sealed class BaseTests
     [Fact]
     public async Task Tables_that_lack_records_which_the_log_no_longer_has_say_so()
     {
-        var device = new PowerLossDevice();
-        await using (var node = await MetadataNode.OpenAsync(device))
+        await using (var node = await MetadataNode.OpenAsync(_device))
         {
             node.Confirms = true;
             await node.LeadAsync(1);
@@ -145,9 +146,9 @@ public sealed class BaseTests
             await node.Store.DeleteBeforeAsync(long.MaxValue);
         }
 
-        foreach (var name in device.Paths().Where(static path => path.Contains("/config/", StringComparison.Ordinal)).ToArray())
-            device.DeleteFile(name);
-        await using var again = await MetadataNode.OpenAsync(device);
+        foreach (var name in _device.Paths().Where(static path => path.Contains("/config/", StringComparison.Ordinal)).ToArray())
+            _device.DeleteFile(name);
+        await using var again = await MetadataNode.OpenAsync(_device);
         await Eventually.TrueAsync("the gap to be noticed", () => again.Metadata.Problem is not null);
         Assert.StartsWith("the log begins with record ", again.Metadata.Problem, StringComparison.Ordinal);
     }
@@ -155,22 +156,21 @@ public sealed class BaseTests
     [Fact]
     public async Task A_wiped_log_takes_its_tables_with_it()
     {
-        var device = new PowerLossDevice();
-        await using (var node = await MetadataNode.OpenAsync(device))
+        await using (var node = await MetadataNode.OpenAsync(_device))
         {
             node.Confirms = true;
             await node.LeadAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
         }
 
-        device.DeleteDirectory(MetadataNode.Root + "/commitlog");
-        device.DeleteDirectory(MetadataNode.Root + "/consumequeue");
-        foreach (var name in device.List(MetadataNode.Root)) device.DeleteFile(Path.Combine(MetadataNode.Root, name.Name));
+        _device.DeleteDirectory(MetadataNode.Root + "/commitlog");
+        _device.DeleteDirectory(MetadataNode.Root + "/consumequeue");
+        foreach (var name in _device.List(MetadataNode.Root)) _device.DeleteFile(Path.Combine(MetadataNode.Root, name.Name));
         await using var leader = await MetadataNode.OpenAsync();
         leader.Confirms = true;
         await leader.LeadAsync(1);
         Assert.Null(await leader.PutTopicAsync("of-the-group"));
-        await using var again = await MetadataNode.OpenAsync(device);
+        await using var again = await MetadataNode.OpenAsync(_device);
         Assert.Null(again.Live.Topics.Find("orders"));
         await again.FollowAsync(leader);
         again.AssertSameAs(leader);
@@ -179,8 +179,7 @@ public sealed class BaseTests
     [Fact]
     public async Task A_leader_whose_log_lost_what_its_tables_hold_writes_them_anew()
     {
-        var device = new PowerLossDevice();
-        await using var node = await MetadataNode.OpenAsync(device);
+        await using var node = await MetadataNode.OpenAsync(_device);
         node.Confirms = true;
         await node.LeadAsync(1);
         Assert.Null(await node.PutTopicAsync("kept"));
@@ -208,19 +207,18 @@ public sealed class BaseTests
     [Fact]
     public async Task Tables_of_a_life_before_the_group_are_brought_in_by_its_first_leader()
     {
-        var device = new PowerLossDevice();
         var before = MetadataNode.NewTables();
-        before.Topics.Put(new Protocol.Bodies.TopicConfig { TopicName = "orders" });
-        before.Groups.Put(new Protocol.Bodies.SubscriptionGroupConfig { GroupName = "consumers" });
+        before.Topics.Put(new TopicConfig { TopicName = "orders" });
+        before.Groups.Put(new SubscriptionGroupConfig { GroupName = "consumers" });
         before.ConsumerOffsets.Commit("consumers", "orders", 0, 7);
-        device.CreateDirectory(MetadataNode.Root + "/config");
+        _device.CreateDirectory(MetadataNode.Root + "/config");
         foreach (var table in before.All)
         {
-            using var file = device.Open(MetadataNode.Config(table.FileName), create: true);
+            using var file = _device.Open(MetadataNode.Config(table.FileName), create: true);
             file.Write(0, table.ToJson());
         }
 
-        await using var leader = await MetadataNode.OpenAsync(device);
+        await using var leader = await MetadataNode.OpenAsync(_device);
         Assert.Null(leader.Live.Topics.Find("orders"));
         leader.Confirms = true;
         await leader.LeadAsync(1);

@@ -93,12 +93,12 @@ public sealed class CrashTests
             var marker = node.Store.OpenAppends(term);
             if (
                 !marker.IsOk
-                || !await node.Store.WaitFlushedAsync(marker.EndOffset, TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken)
+                || !await node.Store.WaitFlushedAsync(marker.EndOffset, TimeSpan.FromSeconds(20), Ct)
             )
             {
                 return;
             }
-            var applied = node.Metadata.WaitAppliedAsync(marker.EndOffset, TestContext.Current.CancellationToken).AsTask();
+            var applied = node.Metadata.WaitAppliedAsync(marker.EndOffset, Ct).AsTask();
             await Eventually.TrueAsync("the marker to be applied, or the power to be gone", () => device.IsOff || applied.IsCompleted);
             if (device.IsOff) return;
             node.Metadata.Lead(term);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -7,7 +8,6 @@ using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;
 
-/// <summary>What a node makes of the records that a leader wrote.</summary>
 public sealed class FollowerTests
 {
     [Fact]
@@ -136,7 +136,7 @@ public sealed class FollowerTests
         await Eventually.TrueAsync("the damage to be noticed", () => node.Metadata.Problem is not null);
         Assert.Equal("the record is damaged on this disk", node.Metadata.Problem);
         var e = await Assert.ThrowsAsync<StoreException>(() =>
-            node.Metadata.WaitAppliedAsync(node.Store.MaxPhysicalOffset, TestContext.Current.CancellationToken).AsTask()
+            node.Metadata.WaitAppliedAsync(node.Store.MaxPhysicalOffset, Ct).AsTask()
         );
         Assert.Equal("the record is damaged on this disk", e.Message);
         Assert.Null(node.Metadata.Committed.Topics.Find("orders"));

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using RocketAspire.Broker.Replication;
+using RocketAspire.Client;
 using RocketAspire.Faults;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;

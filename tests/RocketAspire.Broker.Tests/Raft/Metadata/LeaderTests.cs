@@ -1,12 +1,10 @@
 using RocketAspire.Broker.Raft.Metadata;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;
 
-/// <summary>What a leader answers for, and what becomes of changes that were not committed.</summary>
 public sealed class LeaderTests
 {
     [Fact]

@@ -1,5 +1,5 @@
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Raft.Metadata;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
@@ -48,8 +48,6 @@ internal sealed class MetadataNode : IAsyncDisposable
 
     /// <summary>Records of the internal topic that are committed.</summary>
     public long Records => Store.QueueBounds(TopicNames.Metadata, 0).Max;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     public static string Config(string name) => Path.Combine(Root, "config", name);
 
@@ -162,7 +160,6 @@ internal sealed class MetadataNode : IAsyncDisposable
         await ConfirmAsync(leader.Store.ConfirmOffset);
     }
 
-    /// <summary>Fills so many files of the log with messages.</summary>
     public void Fill(int files)
     {
         var end = Store.MaxPhysicalOffset + (files * 16L * 1024);

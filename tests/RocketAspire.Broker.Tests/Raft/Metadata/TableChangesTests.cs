@@ -1,7 +1,7 @@
 using System.Text;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Client;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Containers.Long.Tests.Publishing.Life;
 
@@ -36,8 +35,6 @@ internal sealed class Catalogue(RocketMQAdmin admin)
     private static readonly UserInfo User = new("reporter", "secret-of-the-test", UserInfo.Normal, UserInfo.Enable);
 
     private bool _hasAccount;
-
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     /// <summary>The broker groups that must have all of it.</summary>
     public List<string> Holders { get; } = [];

@@ -37,8 +37,6 @@ internal sealed class ClusterLife : IAsyncDisposable
         _checks = new(site, ledger, _admin, log, TimeSpan.FromMinutes(routePoll is null ? 4 : 1));
     }
 
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     public Task StartAndAdoptAsync(SystemdHosts hosts) => _checks.RunAsync("start, adopt", StepKind.Planned, async () =>
     {
         await hosts.StartByHandAsync();

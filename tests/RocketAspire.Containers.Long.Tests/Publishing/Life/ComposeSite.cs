@@ -44,7 +44,7 @@ internal sealed class ComposeSite(ProgressLog log, string image, ReleasePair rel
     public override async Task<string> TroubleAsync()
     {
         var all = await Compose.RunAsync("logs", "--no-color");
-        await File.AppendAllTextAsync(Path.Combine(Log.Folder, "containers.log"), all, TestContext.Current.CancellationToken);
+        await File.AppendAllTextAsync(Path.Combine(Log.Folder, "containers.log"), all, Ct);
         return string.Join('\n', all.Split('\n').Where(static line => line.Contains(" WARN ") || line.Contains(" ERROR "))
             .GroupBy(static line => line.Split(' ')[0]).SelectMany(static container => container.TakeLast(5)));
     }

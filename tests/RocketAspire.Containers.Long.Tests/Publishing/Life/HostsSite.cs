@@ -34,7 +34,7 @@ internal abstract partial class HostsSite(ProgressLog log) : Site(log)
             foreach (var file in Directory.GetFiles(folder))
             {
                 var settings = folders.Aggregate(
-                    await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken),
+                    await File.ReadAllTextAsync(file, Ct),
                     static (text, pair) => text.Replace(Path.GetFileName(pair.First), pair.Second, StringComparison.Ordinal));
                 settings = settings.Replace("/data/", "$PREFIX/data/", StringComparison.Ordinal);
                 await StartAsync(host, Path.GetFileNameWithoutExtension(file), "mqbroker", settings);

@@ -5,8 +5,6 @@ namespace RocketAspire.Containers.Long.Tests.Publishing.Life;
 /// <summary>Compares the ledger with the queues and consumer offsets of the masters.</summary>
 internal sealed class OffsetChecks(RocketMQAdmin admin, Ledger ledger)
 {
-    private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
     /// <summary>A running group must have received and committed each order. For a stopped group, the others must still be due.</summary>
     public async Task<List<string>> ProblemsAsync(string group, bool isRunning, IReadOnlyList<StoredOrder> orders)
     {

@@ -1,8 +1,5 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Remoting;
-using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Containers.Long.Tests.Publishing.Life;
 
@@ -31,7 +28,7 @@ internal sealed class PollingClients(string nameServers, TimeSpan routePoll, Led
         {
             ledger.Receive(options.Group, int.Parse(message.Body.Span, provider: null));
             return new ValueTask<ConsumeResult>(ConsumeResult.Success);
-        }, TestContext.Current.CancellationToken);
+        }, Ct);
 
     public async Task SendAsync()
     {

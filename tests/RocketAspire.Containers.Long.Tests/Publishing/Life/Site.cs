@@ -52,7 +52,7 @@ internal abstract class Site(ProgressLog log) : IAsyncDisposable
         log.Write("$ rocketmq " + string.Join(' ', arguments));
         var lines = new ConcurrentQueue<string>();
         using var tool = new RunningProgram(new(Checkout.Program("src/RocketAspire.Tool"), arguments) { WorkingDirectory = "/" }, Read);
-        var code = await tool.ExitAsync(ToolLimit).WaitAsync(TestContext.Current.CancellationToken);
+        var code = await tool.ExitAsync(ToolLimit).WaitAsync(Ct);
         log.Write($"  exit code {code}");
         return (code, string.Join('\n', lines));
 

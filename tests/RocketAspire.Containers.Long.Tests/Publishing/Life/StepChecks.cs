@@ -92,7 +92,7 @@ internal sealed class StepChecks(Site site, Ledger ledger, RocketMQAdmin admin, 
             }
 
             if (problems.Count == 0 || Stopwatch.GetElapsedTime(start) > limit) return problems;
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
+            await timer.WaitForNextTickAsync(Ct);
         }
     }
 

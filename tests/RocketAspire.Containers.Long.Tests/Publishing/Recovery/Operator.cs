@@ -73,7 +73,7 @@ internal sealed class Operator(Site site, params string[] switches)
         });
         var user = """{"username":"lone","password":"secret-of-the-test","userType":"Normal"}"""u8.ToArray();
         var request = RemotingCommand.CreateRequest(RequestCode.AuthCreateUser, new() { { "username", "lone" } }, user);
-        await connection.DemandAsync(group[0].Address, request, TestContext.Current.CancellationToken);
+        await connection.DemandAsync(group[0].Address, request, Ct);
 
         Assert.Contains("copied the account lone", await RecoverAsync([.. group.Select(static node => node.Name)]));
         foreach (var node in group)

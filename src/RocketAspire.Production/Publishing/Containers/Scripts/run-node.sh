@@ -38,6 +38,7 @@ elif [ -n "${ROCKETMQ_REVISION:-}" ]; then
   file=$HOME/namesrv.conf
 fi
 
+#{offsets-repair}
 # The addresses of the group's nodes change when their containers restart.
 admit_peers() {
   # shellcheck disable=SC2046 # Each address is an argument.

@@ -52,6 +52,7 @@ fi
 conf=$private
 [ "$launcher" != mqbroker ] || carry_offsets "$conf"
 
+#{offsets-repair}
 # RocketMQ 4.9 needs these permissions on Java 16 and later. Java 8 ignores the variable.
 JDK_JAVA_OPTIONS=$(printf -- '--add-opens=java.base/%s=ALL-UNNAMED ' java.lang java.nio sun.nio.ch jdk.internal.ref)${JDK_JAVA_OPTIONS:-}
 export ROCKETMQ_HOME JAVA_OPT_EXT JDK_JAVA_OPTIONS
