@@ -144,7 +144,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
     /// Publishes the broker's state as instruments of the meter <see cref="BrokerTelemetry.Name"/>, until the result is disposed of.
     /// </summary>
     public IDisposable Measure() =>
-        new BrokerMetrics(_context, Tables, _clients, _services.Transactions.Table, _services.Timers, _pop.Progress, _lite);
+        new BrokerMetrics(_context, Tables, _clients, _services.Transactions.Table, _services.Timers, _pop.Progress, _lite).Publish();
 
     /// <summary>
     /// The wall clock jumped ahead: delivers what became due by it and asks about open transactions, without waiting for the next look.
@@ -277,6 +277,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
         await _pop.LoadAsync(cancellationToken).ConfigureAwait(false);
         var housekeeping = Started(
             new ClientHousekeeping(_clients.Producers, _clients.Consumers, _clients.Locks, Tables.Groups, liveOptions, time));
+        housekeeping.Start();
         _listeners.ConnectionClosed += housekeeping.OnConnectionClosed;
         _listeners.ConnectionClosed += _holds.RemoveConnection;
         _listeners.ConnectionClosed += _pop.OnConnectionClosed;

@@ -25,9 +25,12 @@ using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Timers;
 using RocketAspire.Broker.Topics;
 using RocketAspire.Broker.Transactions;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
+using static RocketAspire.Remoting.Processor;
 
 namespace RocketAspire.Broker;
 
@@ -65,7 +68,7 @@ internal sealed class RequestTable(
             .. Groups(liteGroups, pop.Offsets),
             .. Admin(admission, holds, replication),
             .. Acl(acl),
-            .. Auth(auth),
+            .. AclV2Requests.Processors(auth, _logger),
             .. betweenNodes,
         ];
         table.RemoveAll(processor => _rules.MissingRequests.Contains(processor.Code));
@@ -93,11 +96,20 @@ internal sealed class RequestTable(
                 )
         );
 
-    private CurrentQueues Current(IRequestProcessor reader) => new(reader, _store);
+    /// <summary>Runs a processor that reads queues or index after they contain all acknowledged messages.</summary>
+    private Processor Current(IRequestProcessor reader) => new(reader.Code, (connection, request, cancellationToken) =>
+    {
+        _store.CatchUp();
+        return reader.ProcessAsync(connection, request, cancellationToken);
+    });
 
     private OutdatedOffsets Outdated() => new(services.Writer.Deleted, _store, _rules);
 
-    private UsingTopic Using(IRequestProcessor processor) => new(processor, tables.Topics.Uses);
+    /// <summary>Makes the deletion of a topic wait for a processor that notes progress, until that one first waits or answers.</summary>
+    private Processor Using(IRequestProcessor processor) => new(processor.Code, (connection, request, cancellationToken) =>
+    {
+        using (tables.Topics.Uses.Begin()) return processor.ProcessAsync(connection, request, cancellationToken);
+    });
 
     private IEnumerable<IRequestProcessor> Messages(SendAdmission admission, SendCheck check, LiteService lite)
     {
@@ -150,14 +162,15 @@ internal sealed class RequestTable(
     {
         yield return Current(new PopLiteMessageProcessor(
             pop.Check, lite, _liveOptions, measurements.Counters, measurements.Events, _time));
-        yield return Using(new LiteSubscriptionCtlProcessor(lite));
-        yield return new TriggerLiteDispatchProcessor(lite);
         var reports = new LiteReports(lite, tables);
-        yield return Current(new GetBrokerLiteInfoProcessor(reports));
-        yield return Current(new GetParentTopicInfoProcessor(reports));
-        yield return Current(new GetLiteTopicInfoProcessor(reports));
-        yield return new GetLiteClientInfoProcessor(reports);
-        yield return Current(new GetLiteGroupInfoProcessor(reports));
+        var requests = new LiteRequests(lite, reports);
+        yield return Using(Of(RequestCode.LiteSubscriptionCtl, requests.Subscribe));
+        yield return Of<TriggerLiteDispatchRequestHeader>(RequestCode.TriggerLiteDispatch, requests.TriggerDispatch);
+        yield return Current(OfBody(RequestCode.GetBrokerLiteInfo, reports.OfBroker));
+        yield return Current(Of<TopicRequestHeader>(RequestCode.GetParentTopicInfo, requests.GetParent));
+        yield return Current(Of<GetLiteTopicInfoRequestHeader>(RequestCode.GetLiteTopicInfo, requests.GetLiteTopic));
+        yield return Of<GetLiteClientInfoRequestHeader>(RequestCode.GetLiteClientInfo, requests.GetClient);
+        yield return Current(Of<GetLiteGroupInfoRequestHeader>(RequestCode.GetLiteGroupInfo, requests.GetGroup));
     }
 
     private IEnumerable<IRequestProcessor> Pops(PopService pop, LiteService lite)
@@ -172,7 +185,7 @@ internal sealed class RequestTable(
         yield return new PollingInfoProcessor(pop.Check, pop.HeldPops);
         yield return new QueryAssignmentProcessor(pop.Modes, pop.Queues, clients.Consumers, _liveOptions);
         yield return new SetMessageRequestModeProcessor(pop.Modes, pop.ModeFile, _liveOptions);
-        yield return new GetAllMessageRequestModeProcessor(pop.Modes);
+        yield return OfBody(RequestCode.GetAllMessageRequestMode, pop.Modes.ToJson);
     }
 
     private IEnumerable<IRequestProcessor> Clients(SendCheck check, FilterFactory filters)
@@ -181,9 +194,15 @@ internal sealed class RequestTable(
         yield return new UnregisterClientProcessor(clients.Producers, clients.Consumers);
         yield return new ProxiedConsumersProcessor(clients.Consumers.Proxied);
         yield return new CheckClientConfigProcessor(filters);
-        yield return new GetConsumerListByGroupProcessor(clients.Consumers);
-        yield return new LockBatchMqProcessor(clients.Locks, _time);
-        yield return new UnlockBatchMqProcessor(clients.Locks);
+        var connections = new ConnectionRequests(clients.Producers, clients.Consumers, _time);
+        yield return Of<ConsumerGroupRequestHeader>(RequestCode.GetConsumerListByGroup, connections.GetConsumerIds);
+        yield return Of<ConsumerGroupRequestHeader>(RequestCode.GetConsumerConnectionList, connections.GetConsumers);
+        yield return Of<TopicGroupRequestHeader>(RequestCode.QuerySubscriptionByConsumer, connections.GetSubscription);
+        yield return Of<GetProducerConnectionListRequestHeader>(RequestCode.GetProducerConnectionList, connections.GetProducers);
+        yield return Of(RequestCode.GetAllProducerInfo, connections.GetAllProducers);
+        var locks = new QueueLockRequests(clients.Locks, _time);
+        yield return Of(RequestCode.LockBatchMq, locks.LockAsync);
+        yield return Of(RequestCode.UnlockBatchMq, locks.Unlock);
     }
 
     private IEnumerable<IRequestProcessor> Offsets(LiteGroups liteGroups, ReportedOffsets reported)
@@ -191,10 +210,11 @@ internal sealed class RequestTable(
         yield return Current(new QueryConsumerOffsetProcessor(reported, _store, new RecentMessages(_store, _liveOptions), _rules));
         yield return Using(new UpdateConsumerOffsetProcessor(
             tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, Outdated(), _rules, storeAtFollower));
-        yield return Current(new SearchOffsetByTimestampProcessor(_store, _rules));
-        yield return Current(new GetMaxOffsetProcessor(_store));
-        yield return new GetMinOffsetProcessor(_store);
-        yield return Current(new GetEarliestMsgStoretimeProcessor(_store));
+        var queues = new QueueRequests(_store, _rules);
+        yield return Current(Of<SearchOffsetRequestHeader>(RequestCode.SearchOffsetByTimestamp, queues.SearchOffset));
+        yield return Current(Of<TopicQueueRequestHeader>(RequestCode.GetMaxOffset, queues.GetMaxOffset));
+        yield return Of<TopicQueueRequestHeader>(RequestCode.GetMinOffset, queues.GetMinOffset);
+        yield return Current(Of<TopicQueueRequestHeader>(RequestCode.GetEarliestMsgStoretime, queues.GetEarliestStoreTime));
     }
 
     /// <summary>What admin tools ask about consumers, or ask of them.</summary>
@@ -202,15 +222,12 @@ internal sealed class RequestTable(
     {
         var topics = tables.Topics;
         var offsets = tables.ConsumerOffsets;
-        var calls = new ClientCalls(clients.Consumers);
-        yield return new GetConsumerRunningInfoProcessor(calls);
-        yield return new ConsumeMessageDirectlyProcessor(calls, _store, _address);
+        var calls = new ClientCalls(clients.Consumers, _store, _address);
+        yield return Of<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo, calls.GetRunningInfoAsync);
+        yield return Of<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly, calls.ConsumeDirectlyAsync);
         yield return Current(Using(new InvokeBrokerToResetOffsetProcessor(
             tables, clients.Consumers, liteGroups, _store, _address, _liveOptions, _logger)));
         yield return new InvokeBrokerToGetConsumerStatusProcessor(clients.Consumers);
-        yield return new QueryTopicConsumeByWhoProcessor(clients.Consumers, offsets, liteGroups);
-        yield return new QueryTopicsByConsumerProcessor(liteGroups, _address);
-        yield return new QuerySubscriptionByConsumerProcessor(clients.Consumers);
         yield return Current(new QueryConsumeTimeSpanProcessor(topics, offsets, liteGroups, _store, _address, _time));
         yield return new QueryCorrectionOffsetProcessor(offsets, _store);
         yield return new CloneGroupOffsetProcessor(
@@ -222,15 +239,16 @@ internal sealed class RequestTable(
         var topics = tables.Topics;
         var remover = new TopicRemover(tables, commits, _store, services.Writer, writes, _liveOptions, _time);
         var admin = new TopicChanges(topics, commits.Topics, remover, registration, _liveOptions, measurements.Events);
-        yield return new UpdateAndCreateTopicProcessor(admin, _logger);
-        yield return new UpdateAndCreateTopicListProcessor(admin, _logger);
-        yield return new DeleteTopicInBrokerProcessor(admin, _logger);
-        yield return new DeleteTopicInBrokerListProcessor(admin, _logger);
-        yield return new GetTopicConfigProcessor(topics);
-        yield return new GetAllTopicConfigProcessor(topics);
+        var requests = new TopicRequests(topics, admin, _logger);
+        yield return Of<CreateTopicRequestHeader>(RequestCode.UpdateAndCreateTopic, requests.PutAsync);
+        yield return Of(RequestCode.UpdateAndCreateTopicList, requests.PutListAsync);
+        yield return Of<TopicRequestHeader>(RequestCode.DeleteTopicInBroker, requests.DeleteAsync);
+        yield return Of(RequestCode.DeleteTopicInBrokerList, requests.DeleteListAsync);
+        yield return Of<TopicRequestHeader>(RequestCode.GetTopicConfig, requests.Get);
+        yield return OfBody(RequestCode.GetAllTopicConfig, topics.ToJson);
         yield return Current(new GetTopicStatsInfoProcessor(topics, _store, _address, _rules));
-        yield return new GetSystemTopicListFromBrokerProcessor(topics);
-        yield return new CleanExpiredConsumequeueProcessor(RequestCode.CleanUnusedTopic, services.Cleaner);
+        // Tools leave these out of their lists.
+        yield return OfBody(RequestCode.GetSystemTopicListFromBroker, () => new TopicList(topics.SystemNames()).Encode());
     }
 
     private IEnumerable<IRequestProcessor> Groups(LiteGroups liteGroups, ReportedOffsets reported)
@@ -238,64 +256,55 @@ internal sealed class RequestTable(
         var groups = tables.Groups;
         var offsets = tables.ConsumerOffsets;
         var admin = new GroupChanges(groups, commits.Groups, _liveOptions, measurements.Events);
-        yield return new UpdateAndCreateSubscriptiongroupProcessor(admin, _logger);
-        yield return new UpdateAndCreateSubscriptiongroupListProcessor(admin, _logger);
         var deletion = new GroupDeletion(groups, offsets, commits, _liveOptions);
-        yield return new DeleteSubscriptiongroupProcessor(deletion, _rules, _logger);
-        yield return new DeleteSubscriptiongroupListProcessor(deletion, _logger);
-        yield return new GetSubscriptiongroupConfigProcessor(groups);
-        yield return new GetAllSubscriptiongroupConfigProcessor(groups);
+        var requests = new GroupRequests(groups, admin, deletion, _rules, _logger);
+        yield return Of(RequestCode.UpdateAndCreateSubscriptiongroup, requests.PutAsync);
+        yield return Of(RequestCode.UpdateAndCreateSubscriptiongroupList, requests.PutListAsync);
+        yield return Of<DeleteSubscriptionGroupRequestHeader>(RequestCode.DeleteSubscriptiongroup, requests.DeleteAsync);
+        yield return Of(RequestCode.DeleteSubscriptiongroupList, requests.DeleteListAsync);
+        yield return Of<GroupRequestHeader>(RequestCode.GetSubscriptiongroupConfig, requests.Get);
+        yield return OfBody(RequestCode.GetAllSubscriptiongroupConfig, groups.ToJson);
         var stats = new ConsumeStatsReader(tables.Topics, reported, clients.Consumers, liteGroups, measurements.Stats, _store, _address);
-        yield return Current(new GetConsumeStatsProcessor(stats, liteGroups));
-        yield return Current(new GetBrokerConsumeStatsProcessor(stats, groups, liteGroups, _address));
+        var progress = new ProgressRequests(stats, tables, clients.Consumers, liteGroups, _address);
+        yield return Current(Of<GetConsumeStatsRequestHeader>(RequestCode.GetConsumeStats, progress.GetStats));
+        yield return Current(Of<GetConsumeStatsInBrokerRequestHeader>(RequestCode.GetBrokerConsumeStats, progress.GetAllStats));
+        yield return Of<TopicRequestHeader>(RequestCode.QueryTopicConsumeByWho, progress.GetGroups);
+        yield return Of<GroupRequestHeader>(RequestCode.QueryTopicsByConsumer, progress.GetTopics);
     }
 
     private IEnumerable<IRequestProcessor> Admin(SendAdmission admission, PullHoldTable holds, IReplication replication)
     {
-        yield return new GetAllConsumerOffsetProcessor(tables.ConsumerOffsets);
-        yield return new GetAllDelayOffsetProcessor(tables.DelayOffsets);
-        yield return new GetTimerCheckPointProcessor(services.Timers);
-        yield return new GetTimerMetricsProcessor();
+        yield return OfBody(RequestCode.GetAllConsumerOffset, () => tables.ConsumerOffsets.ToJson(DataVersion.Zero));
+        yield return OfBody(RequestCode.GetAllDelayOffset, tables.DelayOffsets.ToJson);
+        yield return Of(RequestCode.GetTimerCheckPoint, new TimerRequests(services.Timers).GetCheckpoint);
+        yield return OfBody(RequestCode.GetTimerMetrics, TimerRequests.GetMetrics);
         yield return new ViewBrokerStatsDataProcessor(measurements.Stats);
-        yield return new GetAllProducerInfoProcessor(clients.Producers, _time);
-        yield return new GetConsumerConnectionListProcessor(clients.Consumers);
-        yield return new GetProducerConnectionListProcessor(clients.Producers);
         yield return new GetBrokerConfigProcessor(_liveOptions, _time);
         yield return new UpdateBrokerConfigProcessor(_liveOptions, tables.Topics, context.Device, _logger);
-        yield return new GetBrokerHaStatusProcessor(replication as IMasterSlaveReplication);
-        yield return new GetBrokerEpochCacheProcessor(_address, _liveOptions, _store);
-        yield return new DeleteExpiredCommitLogProcessor(services.Cleaner);
-        yield return new CleanExpiredConsumequeueProcessor(RequestCode.CleanExpiredConsumequeue, services.Cleaner);
+        var status = new ReplicationStatusRequests(replication as IMasterSlaveReplication, _address, _liveOptions, _store);
+        yield return Of(RequestCode.GetBrokerHaStatus, status.GetHaStatus);
+        yield return Of(RequestCode.GetBrokerEpochCache, status.GetEpochs);
+        var cleanup = new CleanupRequests(services.Cleaner);
+        yield return Of(RequestCode.DeleteExpiredCommitlog, cleanup.DeleteLogFiles);
+        yield return Of(RequestCode.CleanExpiredConsumequeue, cleanup.DeleteQueuesAsync);
+        yield return Of(RequestCode.CleanUnusedTopic, cleanup.DeleteQueuesAsync);
         var coldReads = new ColdReadLimits(_liveOptions);
-        yield return new UpdateColdDataFlowCtrConfigProcessor(coldReads);
-        yield return new RemoveColdDataFlowCtrConfigProcessor(coldReads);
-        yield return new GetColdDataFlowCtrInfoProcessor(coldReads);
+        yield return Of(RequestCode.UpdateColdDataFlowCtrConfig, coldReads.Update);
+        yield return Of(RequestCode.RemoveColdDataFlowCtrConfig, coldReads.Remove);
+        yield return OfBody(RequestCode.GetColdDataFlowCtrInfo, coldReads.ToJson);
         var stored = new StoreRuntimeInfo(
             _store, services.Writer, services.Disk, services.Schedule, services.Timers, measurements.Counters, _liveOptions);
         var info = new BrokerRuntimeInfo(stored, measurements.Counters, admission, holds, clients.Watch, _liveOptions, _time);
-        yield return new GetBrokerRuntimeInfoProcessor(info, () => (replication as RaftReplication)?.Takeover);
+        yield return OfBody(RequestCode.GetBrokerRuntimeInfo, () => info.Encode((replication as RaftReplication)?.Takeover));
     }
 
     private IEnumerable<IRequestProcessor> Acl(AclV1Store? store)
     {
-        yield return new UpdateAndCreateAclConfigProcessor(store, _logger);
-        yield return new DeleteAclConfigProcessor(store, _logger);
-        yield return new GetBrokerClusterAclInfoProcessor(store, _address);
-        yield return new ListAccountsProcessor(store);
-        yield return new UpdateGlobalWhiteAddrsConfigProcessor(store, _logger);
+        var requests = new AclV1Requests(store, _address, _logger);
+        yield return Of<CreateAccessConfigRequestHeader>(RequestCode.UpdateAndCreateAclConfig, requests.PutAccount);
+        yield return Of(RequestCode.DeleteAclConfig, requests.DeleteAccount);
+        yield return Of(RequestCode.UpdateGlobalWhiteAddrsConfig, requests.PutWhiteAddresses);
+        yield return Of(RequestCode.GetBrokerClusterAclInfo, requests.GetVersions);
+        yield return Of(RequestCode.ListAccounts, requests.ListAccounts);
     }
-
-    private IEnumerable<IRequestProcessor> Auth(AclV2Store? store) =>
-    [
-        new AuthCreateUserProcessor(store, _logger),
-        new AuthUpdateUserProcessor(store, _logger),
-        new AuthDeleteUserProcessor(store, _logger),
-        new AuthGetUserProcessor(store),
-        new AuthListUserProcessor(store),
-        new AuthPutAclProcessor(RequestCode.AuthCreateAcl, store, _logger),
-        new AuthPutAclProcessor(RequestCode.AuthUpdateAcl, store, _logger),
-        new AuthDeleteAclProcessor(store, _logger),
-        new AuthGetAclProcessor(store),
-        new AuthListAclProcessor(store),
-    ];
 }

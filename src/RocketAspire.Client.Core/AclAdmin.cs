@@ -26,9 +26,7 @@ public sealed class AclAdmin
         foreach (var code in (int[])[RequestCode.ListAccounts, RequestCode.GetBrokerClusterAclConfig])
         {
             if (code == RequestCode.GetBrokerClusterAclConfig) await DemandAclAsync(brokerAddress, cancellationToken).ConfigureAwait(false);
-            var answer = await _calls
-                .Connection.AskAsync(brokerAddress, RemotingCommand.CreateRequest(code), cancellationToken)
-                .ConfigureAwait(false);
+            var answer = await _calls.AskAsync(brokerAddress, code, null, cancellationToken).ConfigureAwait(false);
             if (answer.Code == ResponseCode.Success) return ResponseBody.Read(brokerAddress, code, answer, AclConfig.Decode);
             if (answer.Code != ResponseCode.RequestCodeNotSupported || answer.Remark is ProxyDetector.Refusal)
                 throw new RocketMQResponseException(brokerAddress, code, answer.Code, answer.Remark);
@@ -87,8 +85,8 @@ public sealed class AclAdmin
     {
         var release = await _calls.Connection.Releases.ReleaseAsync(broker, cancellationToken).ConfigureAwait(false);
         if (release is not ((4, 6 or 7 or 8, _) or (4, 9, < 8) or (5, 0 or 1, _))) return;
-        var settings = await _calls.DemandAsync(broker, RequestCode.GetBrokerConfig, null, cancellationToken).ConfigureAwait(false);
-        if (AdminCalls.Properties(settings).GetValueOrDefault("aclEnable") == "true") return;
+        var settings = await _calls.SettingsAsync(broker, RequestCode.GetBrokerConfig, cancellationToken).ConfigureAwait(false);
+        if (settings.GetValueOrDefault("aclEnable") == "true") return;
         throw new RocketMQResponseException(
             broker, RequestCode.GetBrokerClusterAclConfig, ResponseCode.SystemError, "ACL is off at this broker (aclEnable=false)");
     }

@@ -42,14 +42,8 @@ public sealed class BrokerAdmin
     /// <summary>Returns the broker's settings, including changed values that take effect only at the next start.</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
-    public async Task<IReadOnlyDictionary<string, string>> GetConfigAsync(
-        string brokerAddress,
-        CancellationToken cancellationToken = default
-    )
-    {
-        var answer = await _calls.DemandAsync(brokerAddress, RequestCode.GetBrokerConfig, null, cancellationToken).ConfigureAwait(false);
-        return AdminCalls.Properties(answer);
-    }
+    public Task<IReadOnlyDictionary<string, string>> GetConfigAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
+        _calls.SettingsAsync(brokerAddress, RequestCode.GetBrokerConfig, cancellationToken);
 
     /// <summary>
     /// Changes settings of a running broker. The call also succeeds for a setting that takes effect only at the next start, and for an
@@ -76,14 +70,10 @@ public sealed class BrokerAdmin
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<HaRuntimeInfo?> GetHaStatusAsync(string brokerAddress, CancellationToken cancellationToken = default)
     {
-        var request = RemotingCommand.CreateRequest(RequestCode.GetBrokerHaStatus);
-        var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        return answer.Code switch
-        {
-            ResponseCode.Success => ResponseBody.Read(brokerAddress, request.Code, answer, HaRuntimeInfo.Decode),
-            ResponseCode.RequestCodeNotSupported when answer.Remark is not ProxyDetector.Refusal => null,
-            _ => throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark),
-        };
+        const int Code = RequestCode.GetBrokerHaStatus;
+        var answer = await _calls.AskAsync(brokerAddress, Code, null, cancellationToken).ConfigureAwait(false);
+        if (answer is { Code: ResponseCode.RequestCodeNotSupported, Remark: not ProxyDetector.Refusal }) return null;
+        return ResponseBody.Read(brokerAddress, Code, answer.Demand(brokerAddress, Code), HaRuntimeInfo.Decode);
     }
 
     /// <summary>
@@ -108,15 +98,12 @@ public sealed class BrokerAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var request = RemotingCommand.CreateRequest(
-            RequestCode.ViewBrokerStatsData,
-            new ViewBrokerStatsDataRequestHeader(name, key).ToExtFields()
-        );
-        var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
+        const int Code = RequestCode.ViewBrokerStatsData;
+        var fields = new ViewBrokerStatsDataRequestHeader(name, key).ToExtFields();
+        var answer = await _calls.AskAsync(brokerAddress, Code, fields, cancellationToken).ConfigureAwait(false);
         // Apache's broker answers SYSTEM_ERROR for a counter that has no value yet.
-        return answer.Code == ResponseCode.Success ? ResponseBody.Read(brokerAddress, request.Code, answer, BrokerStatsData.Decode)
-            : answer.Code == ResponseCode.SystemError && !IsRefused() ? null
-            : throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
+        if (answer.Code == ResponseCode.SystemError && !IsRefused()) return null;
+        return ResponseBody.Read(brokerAddress, Code, answer.Demand(brokerAddress, Code), BrokerStatsData.Decode);
 
         // The remark about a missing counter repeats its key, which may contain any word.
         bool IsRefused() => answer.Remark?.Contains($"<{key}>", StringComparison.Ordinal) != true

@@ -169,11 +169,8 @@ public sealed class ControllerAdmin
     {
         try
         {
-            var answer = await _calls
-                .DemandAsync(broker.Address, RequestCode.GetBrokerConfig, null, cancellationToken)
-                .ConfigureAwait(false);
-            return AdminCalls
-                .Properties(answer)
+            var settings = await _calls.SettingsAsync(broker.Address, RequestCode.GetBrokerConfig, cancellationToken).ConfigureAwait(false);
+            return settings
                 .GetValueOrDefault(BrokerConf.ControllerAddr.Name, "")
                 .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         }
@@ -197,8 +194,6 @@ public sealed class ControllerAdmin
         if (code == RequestCode.ControllerElectMaster && timeout < LeastElectionTimeout) timeout = LeastElectionTimeout;
         var request = RemotingCommand.CreateRequest(code, fields, body ?? default(ReadOnlyMemory<byte>));
         var answer = await _calls.Connection.AskExactlyAsync(controller, request, timeout, cancellationToken).ConfigureAwait(false);
-        return answer.Code == ResponseCode.Success
-            ? answer
-            : throw new RocketMQResponseException(controller, code, answer.Code, answer.Remark);
+        return answer.Demand(controller, code);
     }
 }

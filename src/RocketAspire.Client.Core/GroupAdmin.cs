@@ -116,15 +116,11 @@ public sealed class GroupAdmin
 
     internal async Task<ConsumerConnections?> GetConnectionsAtAsync(string brokerAddress, string group, CancellationToken cancellationToken)
     {
+        const int Code = RequestCode.GetConsumerConnectionList;
         var fields = new ConsumerGroupRequestHeader(group).ToExtFields();
-        var request = RemotingCommand.CreateRequest(RequestCode.GetConsumerConnectionList, fields);
-        var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        return answer.Code switch
-        {
-            ResponseCode.Success => ResponseBody.Read(brokerAddress, request.Code, answer, ConsumerConnections.Decode),
-            ResponseCode.ConsumerNotOnline => null,
-            _ => throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark),
-        };
+        var answer = await _calls.AskAsync(brokerAddress, Code, fields, cancellationToken).ConfigureAwait(false);
+        if (answer.Code == ResponseCode.ConsumerNotOnline) return null;
+        return ResponseBody.Read(brokerAddress, Code, answer.Demand(brokerAddress, Code), ConsumerConnections.Decode);
     }
 
     internal async Task<ConsumeStatsList> GetAllProgressAsync(string brokerAddress, CancellationToken cancellationToken)
@@ -254,17 +250,11 @@ public sealed class GroupAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var request = RemotingCommand.CreateRequest(
-            RequestCode.QueryConsumerOffset,
-            new QueryConsumerOffsetRequestHeader(group, topic, queueId).ToExtFields()
-        );
-        var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        return answer.Code switch
-        {
-            ResponseCode.Success => AdminCalls.Offset(brokerAddress, request.Code, answer),
-            ResponseCode.QueryNotFound => null,
-            _ => throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark),
-        };
+        const int Code = RequestCode.QueryConsumerOffset;
+        var fields = new QueryConsumerOffsetRequestHeader(group, topic, queueId).ToExtFields();
+        var answer = await _calls.AskAsync(brokerAddress, Code, fields, cancellationToken).ConfigureAwait(false);
+        if (answer.Code == ResponseCode.QueryNotFound) return null;
+        return ResponseBody.Offset(brokerAddress, Code, answer.Demand(brokerAddress, Code));
     }
 
     /// <summary>
@@ -338,8 +328,7 @@ public sealed class GroupAdmin
         // A broker that doesn't know the group has no progress to report.
         if (answer.Code is ResponseCode.SubscriptionGroupNotExist or ResponseCode.ConsumerNotOnline or ResponseCode.TopicNotExist)
             return new ConsumeStats([], 0);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, Code, answer.Code, answer.Remark);
-        var stats = ResponseBody.Read(address, Code, answer, ConsumeStats.Decode);
+        var stats = ResponseBody.Read(address, Code, answer.Demand(address, Code), ConsumeStats.Decode);
         var lite = await LiteProgress.OfAsync(_calls, address, answer, cancellationToken).ConfigureAwait(false);
         return lite is null ? stats : await lite.CorrectAsync(group, topic, stats, cancellationToken).ConfigureAwait(false);
     }
@@ -358,6 +347,6 @@ public sealed class GroupAdmin
     private ValueTask<RemotingCommand> AskProgressAsync(string address, string group, string? topic, CancellationToken cancellationToken)
     {
         var fields = new GetConsumeStatsRequestHeader(group, topic).ToExtFields();
-        return _calls.Connection.AskAsync(address, RemotingCommand.CreateRequest(RequestCode.GetConsumeStats, fields), cancellationToken);
+        return _calls.AskAsync(address, RequestCode.GetConsumeStats, fields, cancellationToken);
     }
 }

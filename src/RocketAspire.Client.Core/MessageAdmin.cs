@@ -84,15 +84,12 @@ public sealed class MessageAdmin
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<MessageRecord?> GetAtAsync(string brokerAddress, long physicalOffset, CancellationToken cancellationToken = default)
     {
-        var request = RemotingCommand.CreateRequest(
-            RequestCode.ViewMessageById,
-            new ViewMessageRequestHeader(physicalOffset).ToExtFields()
-        );
-        var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
+        const int Code = RequestCode.ViewMessageById;
+        var fields = new ViewMessageRequestHeader(physicalOffset).ToExtFields();
+        var answer = await _calls.AskAsync(brokerAddress, Code, fields, cancellationToken).ConfigureAwait(false);
         // Apache's broker answers SYSTEM_ERROR for a missing message, and for a refusal by ACL 1.0.
-        return answer.Code == ResponseCode.Success ? Records(brokerAddress, request.Code, answer).FirstOrDefault()
-            : answer.Code == ResponseCode.SystemError && !RefusedCodes.AreAboutAccount(answer.Code, answer.Remark) ? null
-            : throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
+        if (answer.Code == ResponseCode.SystemError && !RefusedCodes.AreAboutAccount(answer.Code, answer.Remark)) return null;
+        return Records(brokerAddress, Code, answer).FirstOrDefault();
     }
 
     /// <summary>Returns the messages of a topic that have the given key, newest first.</summary>
@@ -235,7 +232,7 @@ public sealed class MessageAdmin
 
     private static List<MessageRecord> Records(string address, int code, RemotingCommand answer)
     {
-        var records = MessageRecordCodec.DecodeAll(answer.Body);
+        var records = MessageRecordCodec.DecodeAll(answer.Demand(address, code).Body);
         return records.Sum(static r => (long)r.TotalSize) == answer.Body.Length
             ? records
             : throw new RocketMQResponseException(address, code, answer.Code, "the messages in the response can't be read");
@@ -286,14 +283,8 @@ public sealed class MessageAdmin
         // Below the broker's limit, one further message shows whether the caller's limit cuts the result.
         var asksMore = query is { IsUniqueKey: false, MaxNum: > 0 and < MostByKey };
         var asked = asksMore ? query with { MaxNum = query.MaxNum + 1 } : query;
-        var request = RemotingCommand.CreateRequest(RequestCode.QueryMessage, asked.ToExtFields());
-        var answer = await _calls.Connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
-        var records = answer.Code switch
-        {
-            ResponseCode.Success => Records(address, request.Code, answer),
-            ResponseCode.QueryNotFound => [],
-            _ => throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark),
-        };
+        var answer = await _calls.AskAsync(address, RequestCode.QueryMessage, asked.ToExtFields(), cancellationToken).ConfigureAwait(false);
+        var records = answer.Code == ResponseCode.QueryNotFound ? [] : Records(address, RequestCode.QueryMessage, answer);
         // No answer says that it is cut. The index stores hashes, so other keys may match, and they count towards the limit.
         var isFull = records.Count >= Math.Min(asked.MaxNum, MostByKey)
             || records.Exists(one => answer.Body.Length + one.TotalSize > MostAnswerBytes);

@@ -51,12 +51,8 @@ internal sealed class MessagePuller(RocketMQConnection connection, string consum
             Subscription = tags,
             ExpressionType = "TAG",
         };
-        var request = new RemotingCommand
-        {
-            Code = RequestCode.PullMessage,
-            ExtFields = header.ToExtFields().For(queue.BrokerName.Length > 0 ? queue.BrokerName : null),
-            SerializeType = connection.Options.SerializeType,
-        };
+        var request = connection.Request(
+            RequestCode.PullMessage, header.ToExtFields().For(queue.BrokerName.Length > 0 ? queue.BrokerName : null));
         var answer = await connection
             .AskAsync(brokerAddress, request, cancellationToken, connection.Options.RequestTimeout + suspend)
             .ConfigureAwait(false);

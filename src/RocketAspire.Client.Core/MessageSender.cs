@@ -73,12 +73,6 @@ internal sealed class MessageSender(RocketMQConnection connection, string produc
             ReconsumeTimes = 0,
             BrokerName = queue.BrokerName,
         };
-        return new RemotingCommand
-        {
-            Code = RequestCode.SendMessageV2,
-            ExtFields = header.ToExtFieldsV2(),
-            Body = body,
-            SerializeType = connection.Options.SerializeType,
-        };
+        return connection.Request(RequestCode.SendMessageV2, header.ToExtFieldsV2(), body);
     }
 }

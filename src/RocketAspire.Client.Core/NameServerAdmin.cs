@@ -17,11 +17,8 @@ public sealed class NameServerAdmin
     /// <summary>Returns a name server's settings.</summary>
     /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
-    public async Task<IReadOnlyDictionary<string, string>> GetConfigAsync(string nameServer, CancellationToken cancellationToken = default)
-    {
-        var answer = await _calls.DemandAsync(nameServer, RequestCode.GetNamesrvConfig, null, cancellationToken).ConfigureAwait(false);
-        return AdminCalls.Properties(answer);
-    }
+    public Task<IReadOnlyDictionary<string, string>> GetConfigAsync(string nameServer, CancellationToken cancellationToken = default) =>
+        _calls.SettingsAsync(nameServer, RequestCode.GetNamesrvConfig, cancellationToken);
 
     /// <summary>Changes a name server's settings. Apache's name servers ignore unknown names and report success.</summary>
     /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
@@ -47,12 +44,9 @@ public sealed class NameServerAdmin
     {
         var values = await _calls.Views.AskAllAsync(
             () => RemotingCommand.CreateRequest(RequestCode.GetKvConfig, new ExtFields { { "namespace", space }, { "key", key } }),
-            static (answer, address) => answer.Code switch
-            {
-                ResponseCode.Success => answer.ExtFields["value"],
-                ResponseCode.QueryNotFound => null,
-                _ => throw new RocketMQResponseException(address, RequestCode.GetKvConfig, answer.Code, answer.Remark),
-            },
+            static (answer, address) => answer.Code == ResponseCode.QueryNotFound
+                ? null
+                : answer.Demand(address, RequestCode.GetKvConfig).ExtFields["value"],
             cancellationToken).ConfigureAwait(false);
         return values.OfType<string>().FirstOrDefault();
     }
@@ -65,12 +59,9 @@ public sealed class NameServerAdmin
         const int Code = RequestCode.GetKvlistByNamespace;
         var tables = await _calls.Views.AskAllAsync(
             () => RemotingCommand.CreateRequest(Code, new ExtFields { { "namespace", space } }),
-            static (answer, address) => answer.Code switch
-            {
-                ResponseCode.Success => ResponseBody.Read(address, Code, answer, KvTable.Decode).Table.ToList(),
-                ResponseCode.QueryNotFound => [],
-                _ => throw new RocketMQResponseException(address, Code, answer.Code, answer.Remark),
-            },
+            static (answer, address) => answer.Code == ResponseCode.QueryNotFound
+                ? []
+                : ResponseBody.Read(address, Code, answer.Demand(address, Code), KvTable.Decode).Table.ToList(),
             cancellationToken).ConfigureAwait(false);
         return tables.SelectMany(static table => table).DistinctBy(static one => one.Key).ToDictionary(StringComparer.Ordinal);
     }

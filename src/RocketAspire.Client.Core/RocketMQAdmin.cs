@@ -164,10 +164,6 @@ public sealed class RocketMQAdmin
         CancellationToken cancellationToken = default
     ) => Brokers.GetRuntimeInfoAsync(brokerAddress, cancellationToken);
 
-    private async Task<long> GetOffsetAsync(int code, string brokerAddress, string topic, int queueId, CancellationToken cancellationToken)
-    {
-        var request = RemotingCommand.CreateRequest(code, new TopicQueueRequestHeader(topic, queueId).ToExtFields());
-        var answer = await _connection.DemandAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        return AdminCalls.Offset(brokerAddress, code, answer);
-    }
+    private Task<long> GetOffsetAsync(int code, string brokerAddress, string topic, int queueId, CancellationToken cancellationToken) =>
+        _calls.OffsetAsync(brokerAddress, code, new TopicQueueRequestHeader(topic, queueId).ToExtFields(), cancellationToken);
 }

@@ -7,6 +7,7 @@ using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client;
 
@@ -30,7 +31,13 @@ public sealed class RocketMQClient : IAsyncDisposable
         Groups = new ClientGroups();
         Replies = new PendingReplies(options.Time);
         Ids = new UniqueKeyGenerator(options.Time);
-        Connection = new RocketMQConnection(options, LoggerFactory, ClientCallbacks.Create(Groups, Replies, logger));
+        IRequestProcessor[] callbacks =
+        [
+            new CheckTransactionStateProcessor(Groups, logger),
+            .. new MemberCallbacks(Groups).Processors,
+            new PushReplyMessageToClientProcessor(Replies, logger),
+        ];
+        Connection = new RocketMQConnection(options, LoggerFactory, callbacks);
         NamespaceOfAddress = Namespaces.OfInstance(options.NameServers[0]);
         Routes = new TopicRoutes(Connection, logger);
         Heartbeats = new Heartbeats(Connection, Routes, Groups, ClientId, logger);

@@ -185,6 +185,10 @@ public sealed class RocketMQConnection : IAsyncDisposable
 
     internal string SendAddress(string broker) => Port(broker, RequestCode.SendMessageV2);
 
+    /// <summary>A request in the serialization that the options select.</summary>
+    internal RemotingCommand Request(int code, ExtFields fields, ReadOnlyMemory<byte> body = default) =>
+        new() { Code = code, ExtFields = fields, Body = body, SerializeType = Options.SerializeType };
+
     /// <inheritdoc cref="RemotingClient.FindSilent"/>
     internal (IReadOnlyList<string> Addresses, TimeSpan LookAgain) FindSilent() => _remoting.FindSilent();
 
@@ -215,9 +219,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     internal async ValueTask<RemotingCommand> DemandAsync(string address, RemotingCommand request, CancellationToken cancellationToken)
     {
         var answer = await AskAsync(address, request, cancellationToken).ConfigureAwait(false);
-        return answer.Code == ResponseCode.Success
-            ? answer
-            : throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
+        return answer.Demand(address, request.Code);
     }
 
     /// <summary>Queries the name servers one after the other until one answers, starting with the last one that answered.</summary>

@@ -133,11 +133,7 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     /// has no effect with <see cref="Pop"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
-    public long PrefetchBytes
-    {
-        get;
-        init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(PrefetchBytes), value, "must be at least 1");
-    } = 100L * 1024 * 1024;
+    public long PrefetchBytes { get; init => field = AtLeast(1, value); } = 100L * 1024 * 1024;
 
     /// <summary>
     /// The unpacked size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with
@@ -145,11 +141,7 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     /// share, and at most 256 MiB. It has no effect with <see cref="Pop"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
-    public long TotalPrefetchBytes
-    {
-        get;
-        init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(TotalPrefetchBytes), value, "must be at least 1");
-    } = PrefetchBudget.DefaultBytes;
+    public long TotalPrefetchBytes { get; init => field = AtLeast(1, value); } = PrefetchBudget.DefaultBytes;
 
     /// <summary>
     /// Whether the consumer starts paused. It then joins the group and takes its queues, but delivers nothing until you call

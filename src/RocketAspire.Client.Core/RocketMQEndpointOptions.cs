@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
@@ -183,6 +184,7 @@ public abstract record RocketMQEndpointOptions
 
     /// <summary>Returns the value if it is at least <paramref name="minimum"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than <paramref name="minimum"/>.</exception>
-    private protected static int AtLeast(int minimum, int value, [CallerMemberName] string name = "") =>
+    private protected static T AtLeast<T>(T minimum, T value, [CallerMemberName] string name = "")
+        where T : INumber<T> =>
         value >= minimum ? value : throw new ArgumentOutOfRangeException(name, value, $"must be at least {minimum}");
 }

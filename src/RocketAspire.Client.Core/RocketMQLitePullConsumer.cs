@@ -296,11 +296,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     }
 
     private ReceiveObservation Observe(IReadOnlyList<RocketMQReceivedMessage> messages, TimeSpan took) =>
-        new(_session.Settings.Group, Client.ClientId, messages, took)
-        {
-            Namespace = _options.Namespace ?? "",
-            BrokerAddress = Client.AddressOf(messages[0].Queue),
-        };
+        new(_session.Settings.Group, _options.Namespace ?? "", Client.ClientId, Client.AddressOf(messages[0].Queue), messages, took);
 
     private void Offer(ConsumerQueue queue)
     {

@@ -47,11 +47,7 @@ public sealed record RocketMQLitePullOptions : RocketMQEndpointOptions
     /// The size in bytes of fetched but unfinished messages at which the consumer stops pulling from a queue. The default is 100 MiB.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
-    public long PrefetchBytes
-    {
-        get;
-        init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(PrefetchBytes), value, "must be at least 1");
-    } = 100L * 1024 * 1024;
+    public long PrefetchBytes { get; init => field = AtLeast(1, value); } = 100L * 1024 * 1024;
 
     /// <summary>
     /// The unpacked size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with
@@ -59,11 +55,7 @@ public sealed record RocketMQLitePullOptions : RocketMQEndpointOptions
     /// share, and at most 256 MiB.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
-    public long TotalPrefetchBytes
-    {
-        get;
-        init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(TotalPrefetchBytes), value, "must be at least 1");
-    } = Consuming.PrefetchBudget.DefaultBytes;
+    public long TotalPrefetchBytes { get; init => field = AtLeast(1, value); } = Consuming.PrefetchBudget.DefaultBytes;
 
     /// <summary>How long a broker may hold a pull open while the queue has no new messages. The default is 15 seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>

@@ -328,10 +328,9 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         if (_observers.Now is not { Count: > 0 } observers) return;
         foreach (var queue in messages.GroupBy(static message => message.Queue))
         {
-            var receive = new ReceiveObservation(_session.Settings.Group, Client.ClientId, [.. queue], took)
+            var receive = new ReceiveObservation(
+                _session.Settings.Group, _options.Namespace ?? "", Client.ClientId, Client.AddressOf(queue.Key), [.. queue], took)
             {
-                Namespace = _options.Namespace ?? "",
-                BrokerAddress = Client.AddressOf(queue.Key),
                 Read = queue.Count(),
             };
             foreach (var observer in observers) observer.Received(receive);

@@ -217,12 +217,8 @@ public sealed class TopicAdmin
 
         return queues;
 
-        async Task<long> OffsetAsync(int code, int id)
-        {
-            var fields = new TopicQueueRequestHeader(topic, id).ToExtFields();
-            var answer = await _calls.DemandAsync(node.Address, code, fields, cancellationToken).ConfigureAwait(false);
-            return AdminCalls.Offset(node.Address, code, answer);
-        }
+        Task<long> OffsetAsync(int code, int id) =>
+            _calls.OffsetAsync(node.Address, code, new TopicQueueRequestHeader(topic, id).ToExtFields(), cancellationToken);
     }
 
     /// <summary>Returns the queues of a topic as one broker lists them.</summary>
@@ -232,8 +228,7 @@ public sealed class TopicAdmin
     {
         var request = RemotingCommand.CreateRequest(RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields());
         var answer = await _calls.Connection.AskAsync(address, request, cancellationToken, timeout).ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
-        return ResponseBody.Read(address, request.Code, answer, TopicStatsTable.Decode);
+        return ResponseBody.Read(address, request.Code, answer.Demand(address, request.Code), TopicStatsTable.Decode);
     }
 
     /// <summary>Returns the groups that consume the topic or have consumed it.</summary>
@@ -286,9 +281,7 @@ public sealed class TopicAdmin
     )
     {
         var fields = new SearchOffsetRequestHeader(topic, queueId, time.ToUnixTimeMilliseconds()).ToExtFields();
-        var answer = await _calls
-            .DemandAsync(brokerAddress, RequestCode.SearchOffsetByTimestamp, fields, cancellationToken)
+        return await _calls.OffsetAsync(brokerAddress, RequestCode.SearchOffsetByTimestamp, fields, cancellationToken)
             .ConfigureAwait(false);
-        return AdminCalls.Offset(brokerAddress, RequestCode.SearchOffsetByTimestamp, answer);
     }
 }

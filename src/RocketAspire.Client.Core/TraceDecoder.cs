@@ -65,16 +65,11 @@ internal static class TraceDecoder
 
     private static TraceEvent? ReadPub(string[] fields)
     {
-        if (!TryNumber(fields[1], out var time) || !TryNumber(fields[10], out var took) || Text(fields[5]) is not { } id) return null;
+        if (Head(TraceKind.Pub, fields) is not { } head || !TryNumber(fields[10], out var took)) return null;
         // The oldest format has no offsetMsgId.
         var hasOffsetId = fields.Length >= 14;
-        return new TraceEvent
+        return head with
         {
-            Kind = TraceKind.Pub,
-            MessageId = id,
-            Time = time,
-            Region = Text(fields[2]),
-            Group = Text(fields[3]),
             Topic = Text(fields[4]),
             Tag = Text(fields[6]),
             Keys = Text(fields[7]),
@@ -90,14 +85,9 @@ internal static class TraceDecoder
 
     private static TraceEvent? ReadBefore(string[] fields)
     {
-        if (!TryNumber(fields[1], out var time) || Text(fields[5]) is not { } id) return null;
-        return new TraceEvent
+        if (Head(TraceKind.SubBefore, fields) is not { } head) return null;
+        return head with
         {
-            Kind = TraceKind.SubBefore,
-            MessageId = id,
-            Time = time,
-            Region = Text(fields[2]),
-            Group = Text(fields[3]),
             RequestId = Text(fields[4]),
             Retries = TryNumber(fields[6], out var retries) ? (int)Math.Min(retries, int.MaxValue) : 0,
             Keys = fields.Length >= 8 ? Text(fields[7]) : null,
@@ -127,14 +117,9 @@ internal static class TraceDecoder
 
     private static TraceEvent? ReadEnd(string[] fields)
     {
-        if (!TryNumber(fields[1], out var time) || Text(fields[5]) is not { } id) return null;
-        return new TraceEvent
+        if (Head(TraceKind.EndTransaction, fields) is not { } head) return null;
+        return head with
         {
-            Kind = TraceKind.EndTransaction,
-            MessageId = id,
-            Time = time,
-            Region = Text(fields[2]),
-            Group = Text(fields[3]),
             Topic = Text(fields[4]),
             Tag = Text(fields[6]),
             Keys = Text(fields[7]),
@@ -155,17 +140,15 @@ internal static class TraceDecoder
 
     private static TraceEvent? ReadRecall(string[] fields)
     {
+        if (Head(TraceKind.Recall, fields) is not { } head) return null;
+        return head with { Topic = Text(fields[4]), IsSuccess = fields[6] == "true" };
+    }
+
+    /// <summary>The fields that all kinds but SubAfter have in the same places.</summary>
+    private static TraceEvent? Head(TraceKind kind, string[] fields)
+    {
         if (!TryNumber(fields[1], out var time) || Text(fields[5]) is not { } id) return null;
-        return new TraceEvent
-        {
-            Kind = TraceKind.Recall,
-            MessageId = id,
-            Time = time,
-            Region = Text(fields[2]),
-            Group = Text(fields[3]),
-            Topic = Text(fields[4]),
-            IsSuccess = fields[6] == "true",
-        };
+        return new() { Kind = kind, MessageId = id, Time = time, Region = Text(fields[2]), Group = Text(fields[3]) };
     }
 
     private static TraceMessageType TypeOf(string text) =>

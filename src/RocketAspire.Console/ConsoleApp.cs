@@ -31,11 +31,7 @@ public static class ConsoleApp
         if (ConsoleSwitches.AsksForHelp(args)) return ConsoleSwitches.PrintHelp();
         var switches = ConsoleSwitches.Read(args, out var problem);
         var builder = CreateBuilder(switches);
-        if (problem is not null || ConsoleOptions.Read(builder.Configuration, out problem) is not { } options)
-        {
-            await System.Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
-            return 2;
-        }
+        if (problem is not null || ConsoleOptions.Read(builder.Configuration, out problem) is not { } options) return Refuse(problem);
 
         UserStore users;
         using var loggers = LoggerFactory.Create(static logging => logging.AddConsole());
@@ -45,8 +41,7 @@ public static class ConsoleApp
         }
         catch (InvalidDataException e)
         {
-            await System.Console.Error.WriteLineAsync($"--auth: {e.Message}").ConfigureAwait(false);
-            return 2;
+            return Refuse($"--auth: {e.Message}");
         }
 
         SettingsStore settings;
@@ -56,8 +51,7 @@ public static class ConsoleApp
         }
         catch (InvalidDataException e)
         {
-            await System.Console.Error.WriteLineAsync($"--settings: {e.Message}").ConfigureAwait(false);
-            return 2;
+            return Refuse($"--settings: {e.Message}");
         }
 
         await using var app = Build(builder, options, users, settings);
@@ -67,8 +61,7 @@ public static class ConsoleApp
         }
         catch (IOException e)
         {
-            await System.Console.Error.WriteLineAsync($"--urls: {options.Url} can't be listened on: {e.Message}").ConfigureAwait(false);
-            return 2;
+            return Refuse($"--urls: {options.Url} can't be listened on: {e.Message}");
         }
 
         if (options.Warning is { } warning) await System.Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
@@ -79,6 +72,12 @@ public static class ConsoleApp
             new Thread(() => EndWithInput(app.Lifetime)) { IsBackground = true }.Start();
         await app.WaitForShutdownAsync().ConfigureAwait(false);
         return 0;
+
+        static int Refuse(string? problem)
+        {
+            System.Console.Error.WriteLine(problem);
+            return 2;
+        }
     }
 
     private static void EndWithInput(IHostApplicationLifetime lifetime)

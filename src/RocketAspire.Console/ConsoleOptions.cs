@@ -1,9 +1,8 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Console.Access;
 using RocketAspire.Console.Cluster;
+using RocketAspire.Operations;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
@@ -77,10 +76,10 @@ public sealed record ConsoleOptions
     private string Suffix => Cluster is null ? "" : "-" + Uri.EscapeDataString(Cluster);
 
     /// <summary>Consoles of the same user share the default data folder, so each cluster has its own files there.</summary>
-    private string ClusterKey => HashOf(string.Join(';', NameServers.Order(StringComparer.Ordinal)));
+    private string ClusterKey => ShortHash.Of(string.Join(';', NameServers.Order(StringComparer.Ordinal)));
 
     /// <summary>The file that remembers which users were removed; null without a login or a data folder.</summary>
-    public string? RemovalsFile => DataFolder is null || Auth is null ? null : Path.Combine(DataFolder, $"users-{HashOf(Auth)}");
+    public string? RemovalsFile => DataFolder is null || Auth is null ? null : Path.Combine(DataFolder, $"users-{ShortHash.Of(Auth)}");
 
     public bool ReadOnly { get; init; }
 
@@ -155,8 +154,6 @@ public sealed record ConsoleOptions
     public string? Warning => Auth is null || ExposedUrl is null ? null
         : $"warning: {ExposedUrl} can be reached from other machines, and browsers send passwords in clear text; let it listen on a "
             + "loopback address, with a proxy with TLS in front of it (--public-url)";
-
-    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 8));
 
     private static string? CheckFlags(IConfiguration configuration) => ((string[])["read-only", "tls", "trust-any", "external-auth", "vip"])
         .Where(name => configuration[name] is not (null or "" or "true" or "false"))

@@ -23,14 +23,8 @@ internal sealed class FaultyStream(Socket socket, FaultyNetwork network) : Strea
     private Exception? _failure;
     private TaskCompletionSource? _room;
 
-    private volatile string? _peer;
-
     /// <summary>The peer's name; null for a client, whose connections get no faults.</summary>
-    public string? Peer
-    {
-        get => _peer;
-        set => _peer = value;
-    }
+    public volatile string? Peer;
 
     public override bool CanRead => true;
 
@@ -47,11 +41,11 @@ internal sealed class FaultyStream(Socket socket, FaultyNetwork network) : Strea
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _peer is null ? _inner.ReadAsync(buffer, cancellationToken) : ReadFromPeerAsync(buffer, cancellationToken);
+        Peer is null ? _inner.ReadAsync(buffer, cancellationToken) : ReadFromPeerAsync(buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var faults = network.Of(_peer);
+        var faults = network.Of(Peer);
         lock (_gate)
         {
             // A write never overtakes delayed writes.
@@ -92,9 +86,9 @@ internal sealed class FaultyStream(Socket socket, FaultyNetwork network) : Strea
     /// <exception cref="OperationCanceledException">The stream was closed, or the caller gave up.</exception>
     public async ValueTask WaitAsync(PeerDirection direction, CancellationToken cancellationToken)
     {
-        if ((network.Of(_peer).Isolated & direction) == 0) return;
+        if ((network.Of(Peer).Isolated & direction) == 0) return;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closed.Token);
-        await network.WaitAsync(() => _peer, direction, either.Token).ConfigureAwait(false);
+        await network.WaitAsync(() => Peer, direction, either.Token).ConfigureAwait(false);
     }
 
     protected override void Dispose(bool disposing)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using RocketAspire.NameServer.Controllers;
 using RocketAspire.NameServer.Processors;
@@ -10,25 +11,12 @@ using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.NameServer;
 
-internal sealed class EmbeddedNameServer : IAsyncDisposable
+internal sealed class EmbeddedNameServer(
+    RemotingServer server, RouteTable routes, ITimer scan, MinBrokerIdNotifier notifier, TlsServer? tls) : IAsyncDisposable
 {
-    private readonly RemotingServer _server;
-    private readonly RouteTable _routes;
-    private readonly ITimer _scan;
-    private readonly MinBrokerIdNotifier _notifier;
-    private readonly TlsServer? _tls;
     private EmbeddedController? _controller;
 
-    private EmbeddedNameServer(RemotingServer server, RouteTable routes, ITimer scan, MinBrokerIdNotifier notifier, TlsServer? tls)
-    {
-        _server = server;
-        _routes = routes;
-        _scan = scan;
-        _notifier = notifier;
-        _tls = tls;
-    }
-
-    public IPEndPoint Endpoint => _server.BoundEndpoints[0];
+    public IPEndPoint Endpoint => server.BoundEndpoints[0];
 
     /// <exception cref="RemotingBindException">An endpoint can't be had.</exception>
     /// <exception cref="InvalidDataException">The KV configuration can't be read.</exception>
@@ -82,12 +70,12 @@ internal sealed class EmbeddedNameServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // Connections close because this name server stops, so the brokers aren't reported as gone.
-        _server.Closed -= _routes.ConnectionEnded;
+        server.Closed -= routes.ConnectionEnded;
         if (_controller is not null) await _controller.DisposeAsync().ConfigureAwait(false);
-        await _scan.DisposeAsync().ConfigureAwait(false);
-        await _server.DisposeAsync().ConfigureAwait(false);
-        await _notifier.DisposeAsync().ConfigureAwait(false);
-        if (_tls is not null) await _tls.DisposeAsync().ConfigureAwait(false);
+        await scan.DisposeAsync().ConfigureAwait(false);
+        await server.DisposeAsync().ConfigureAwait(false);
+        await notifier.DisposeAsync().ConfigureAwait(false);
+        if (tls is not null) await tls.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>These three requests came with 5.0.</summary>
@@ -95,34 +83,38 @@ internal sealed class EmbeddedNameServer : IAsyncDisposable
         release != ImitatedRelease.V4_9
         || code is not (RequestCode.BrokerHeartbeat or RequestCode.GetBrokerMemberGroup or RequestCode.RegisterTopicInNamesrv);
 
-    private static IRequestProcessor[] Table(RouteTable routes, KvConfigTable kv, SettingsTable settings, ILogger logger) =>
+    private static IRequestProcessor[] Table(RouteTable routes, KvConfigTable kv, SettingsTable settings, ILogger logger)
+    {
+        var values = new KvRequests(kv);
+        var brokers = new BrokerRequests(routes);
+        var topics = new RouteRequests(routes, kv, settings);
+        Processor ByFlag(int code, Func<int, bool> condition) => Processor.Of(code, request => topics.ListByFlag(request, condition));
+        return
         [
-            new PutKvConfigProcessor(kv),
-            new GetKvConfigProcessor(kv),
-            new DeleteKvConfigProcessor(kv),
-            new GetKvListProcessor(kv),
+            Processor.Of(RequestCode.PutKvConfig, values.PutAsync),
+            Processor.Of(RequestCode.GetKvConfig, values.Get),
+            Processor.Of(RequestCode.DeleteKvConfig, values.DeleteAsync),
+            Processor.Of(RequestCode.GetKvlistByNamespace, values.List),
             new RegisterBrokerProcessor(routes, kv, settings, logger),
-            new UnregisterBrokerProcessor(routes),
-            new QueryDataVersionProcessor(routes),
-            new BrokerHeartbeatProcessor(routes),
-            new GetBrokerMemberGroupProcessor(routes),
-            new GetRouteInfoProcessor(routes, kv, settings),
-            new GetClusterInfoProcessor(routes),
-            new ChangeWritePermProcessor(routes, RequestCode.WipeWritePermOfBroker),
-            new ChangeWritePermProcessor(routes, RequestCode.AddWritePermOfBroker),
-            new GetAllTopicListProcessor(routes, settings),
-            new GetSystemTopicListProcessor(routes),
-            new GetTopicsByClusterProcessor(routes, settings),
-            new DeleteTopicProcessor(routes),
-            new RegisterTopicProcessor(routes),
-            new GetUnitTopicListProcessor(RequestCode.GetUnitTopicList, routes, settings, static flag => (flag & TopicSysFlag.Unit) != 0),
-            new GetUnitTopicListProcessor(RequestCode.GetHasUnitSubTopicList, routes, settings, static flag =>
-                (flag & TopicSysFlag.UnitSub) != 0
-            ),
-            new GetUnitTopicListProcessor(RequestCode.GetHasUnitSubUnunitTopicList, routes, settings, static flag =>
-                (flag & (TopicSysFlag.Unit | TopicSysFlag.UnitSub)) == TopicSysFlag.UnitSub
-            ),
+            Processor.Of(RequestCode.UnregisterBroker, brokers.Unregister),
+            Processor.Of(RequestCode.QueryDataVersion, brokers.QueryDataVersion),
+            Processor.Of(RequestCode.BrokerHeartbeat, brokers.Heartbeat),
+            Processor.Of(RequestCode.GetBrokerMemberGroup, brokers.GetMembers),
+            Processor.Of(RequestCode.GetBrokerClusterInfo, brokers.GetClusters),
+            Processor.Of(RequestCode.WipeWritePermOfBroker, brokers.ChangeWritePerm),
+            Processor.Of(RequestCode.AddWritePermOfBroker, brokers.ChangeWritePerm),
+            Processor.Of(RequestCode.GetRouteinfoByTopic, topics.GetRoute),
+            Processor.Of(RequestCode.RegisterTopicInNamesrv, topics.Register),
+            Processor.Of(RequestCode.DeleteTopicInNamesrv, topics.Delete),
+            Processor.Of(RequestCode.GetAllTopicListFromNameserver, topics.ListAll),
+            Processor.Of(RequestCode.GetSystemTopicListFromNs, topics.ListSystem),
+            Processor.Of(RequestCode.GetTopicsByCluster, topics.ListOfCluster),
+            ByFlag(RequestCode.GetUnitTopicList, static flag => (flag & TopicSysFlag.Unit) != 0),
+            ByFlag(RequestCode.GetHasUnitSubTopicList, static flag => (flag & TopicSysFlag.UnitSub) != 0),
+            ByFlag(RequestCode.GetHasUnitSubUnunitTopicList, static flag =>
+                (flag & (TopicSysFlag.Unit | TopicSysFlag.UnitSub)) == TopicSysFlag.UnitSub),
             new UpdateConfigProcessor(settings, logger),
-            new GetConfigProcessor(settings),
+            Processor.OfBody(RequestCode.GetNamesrvConfig, () => Encoding.UTF8.GetBytes(settings.Describe())),
         ];
+    }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Remoting;
 using RocketAspire.Remoting.Files;
 
 namespace RocketAspire.NameServer;
@@ -59,22 +60,15 @@ internal sealed class KvConfigTable
 
     private async Task ChangeAsync(string space, Action<SortedDictionary<string, string>> change, CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var namespaces = new SortedDictionary<string, SortedDictionary<string, string>>(_namespaces, StringComparer.Ordinal);
-            var table = namespaces.TryGetValue(space, out var old)
-                ? new SortedDictionary<string, string>(old, StringComparer.Ordinal)
-                : new(StringComparer.Ordinal);
-            change(table);
-            namespaces[space] = table;
-            if (_file is not null) await Task.Run(() => _file.Write(Encode(namespaces)), CancellationToken.None).ConfigureAwait(false);
-            Volatile.Write(ref _namespaces, namespaces);
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        var namespaces = new SortedDictionary<string, SortedDictionary<string, string>>(_namespaces, StringComparer.Ordinal);
+        var table = namespaces.TryGetValue(space, out var old)
+            ? new SortedDictionary<string, string>(old, StringComparer.Ordinal)
+            : new(StringComparer.Ordinal);
+        change(table);
+        namespaces[space] = table;
+        if (_file is not null) await Task.Run(() => _file.Write(Encode(namespaces)), CancellationToken.None).ConfigureAwait(false);
+        Volatile.Write(ref _namespaces, namespaces);
     }
 
     private static SortedDictionary<string, SortedDictionary<string, string>> Decode(byte[] content)
@@ -87,8 +81,7 @@ internal sealed class KvConfigTable
 
     private static byte[] Encode(SortedDictionary<string, SortedDictionary<string, string>> namespaces)
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartObject("configTable");
         foreach (var (space, table) in namespaces)
         {
@@ -99,7 +92,6 @@ internal sealed class KvConfigTable
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 }

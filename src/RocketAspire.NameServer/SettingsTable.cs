@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Remoting;
 using RocketAspire.Remoting.Files;
 
 namespace RocketAspire.NameServer;
@@ -34,25 +35,18 @@ internal sealed class SettingsTable(NameServerOptions options)
     /// <summary>All or nothing; null when done, else why not.</summary>
     public async Task<string?> ChangeAsync(IReadOnlyList<KeyValuePair<string, string>> changes, CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        var settings = Current;
+        foreach (var (key, value) in changes)
         {
-            var settings = Current;
-            foreach (var (key, value) in changes)
-            {
-                if (!settings.TryWith(key, value, out var changed, out var problem)) return problem;
-                settings = changed;
-            }
+            if (!settings.TryWith(key, value, out var changed, out var problem)) return problem;
+            settings = changed;
+        }
 
-            if (options.ConfigStorePath is { } path)
-                await Task.Run(() => Save(path, settings, changes), CancellationToken.None).ConfigureAwait(false);
-            Volatile.Write(ref _current, settings);
-            return null;
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        if (options.ConfigStorePath is { } path)
+            await Task.Run(() => Save(path, settings, changes), CancellationToken.None).ConfigureAwait(false);
+        Volatile.Write(ref _current, settings);
+        return null;
     }
 
     /// <summary>In a file written by hand, only the lines of these settings change.</summary>

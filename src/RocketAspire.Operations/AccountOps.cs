@@ -125,9 +125,8 @@ internal static class AccountOps
     }
 
     /// <summary>Creates a user on one node, for a node that has missed it.</summary>
-    public static async Task CreateUserAtAsync(OperationContext call, string node, UserInfo user) => await call.Connection.DemandAsync(
-        node, RemotingCommand.CreateRequest(RequestCode.AuthCreateUser, new() { { "username", user.Username } }, user.Encode()), call.Token)
-        .ConfigureAwait(false);
+    public static Task CreateUserAtAsync(OperationContext call, string node, UserInfo user) =>
+        call.Admin.Calls.DemandAsync(node, RequestCode.AuthCreateUser, new() { { "username", user.Username } }, call.Token, user.Encode());
 
     public static async Task<PlannedChange> DeleteUserAsync(OperationContext call, string name)
     {

@@ -55,17 +55,19 @@ internal static class AccountRules
 
     public static string[] PermissionsIn(string? list) => (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
+    public static bool IsResource(string text) =>
+        text == "*" || (text.Split(':', 2) is [var type, { Length: > 0 }] && Types.Contains(type, StringComparer.OrdinalIgnoreCase));
+
+    /// <summary>An action as brokers spell it, or null if there is none of this name.</summary>
+    public static string? ActionNamed(string word) => Array.Find(Actions, known => known.Equals(word, StringComparison.OrdinalIgnoreCase));
+
     /// <exception cref="OperationException">Brokers with ACL 2.0 would refuse the policy.</exception>
     public static void Check(PolicyEntryInfo rule)
     {
         var resource = rule.Resource ?? "";
-        if (resource != "*"
-            && !(resource.Split(':', 2) is [var type, { Length: > 0 }] && Types.Contains(type, StringComparer.OrdinalIgnoreCase)))
-        {
-            throw Wrong(resource, "write Topic:name, Group:name, Cluster:name or *; a name may end with *");
-        }
+        if (!IsResource(resource)) throw Wrong(resource, "write Topic:name, Group:name, Cluster:name or *; a name may end with *");
 
-        if (rule.Actions.Except(Actions, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } action)
+        if (rule.Actions.FirstOrDefault(static one => ActionNamed(one) is null) is { } action)
             throw Wrong(action, $"allowed are {string.Join(", ", Actions)}");
         if (rule.SourceIps.FirstOrDefault(static one => !IsSource(one)) is { } source)
             throw Wrong(source, "write an address such as 10.0.0.1, or a network such as 10.0.0.0/24");

@@ -8,19 +8,13 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Operations;
 
 /// <summary>Hands messages to one group alone. Clients that pull and clients that pop read different retry topics.</summary>
-internal sealed class GroupInbox
+internal sealed class GroupInbox(OperationContext call, GroupSummary group, ConsumerConnections? clients)
 {
-    private readonly OperationContext _call;
-    private readonly GroupSummary _group;
-    private readonly ConsumerConnections? _clients;
     private readonly Dictionary<string, bool?> _popsByTopic = [];
     private bool? _becomesDeadLetter;
     private bool? _hasOrderlyClient;
 
-    private GroupInbox(OperationContext call, GroupSummary group, ConsumerConnections? clients) =>
-        (_call, _group, _clients) = (call, group, clients);
-
-    private string Name => _group.Name;
+    private string Name => group.Name;
 
     /// <exception cref="OperationException">The group doesn't exist, or reads no retry topic.</exception>
     public static async Task<GroupInbox> OpenAsync(OperationContext call, string name)
@@ -37,8 +31,8 @@ internal sealed class GroupInbox
     public async Task<Func<Task<SendResult>>> PlanAsync(StoredMessage message, bool isFirst)
     {
         if (!await PopsAsync(message).ConfigureAwait(false))
-            return await PlanCopyAsync(message, isFirst, new(_call)).ConfigureAwait(false);
-        var revival = new PopRevival(_call, Name);
+            return await PlanCopyAsync(message, isFirst, new(call)).ConfigureAwait(false);
+        var revival = new PopRevival(call, Name);
         var original = await revival.FindAsync(message).ConfigureAwait(false);
         return async () =>
         {
@@ -53,21 +47,21 @@ internal sealed class GroupInbox
     {
         if (_becomesDeadLetter ??= await BecomesDeadLetterAsync().ConfigureAwait(false))
             throw new OperationException(Refusals.NoRetries, Name);
-        var send = await MessageOps.SendCopyAsync(_call, message, TopicNames.Retry(Name), isFirst, routes).ConfigureAwait(false);
+        var send = await MessageOps.SendCopyAsync(call, message, TopicNames.Retry(Name), isFirst, routes).ConfigureAwait(false);
         return async () =>
         {
             var sent = await send.ApplyAsync().ConfigureAwait(false);
             if (!MessageId.TryParse(sent.OffsetMessageId, out _, out var offset)) return sent;
             // The broker answers with success also when it makes the copy a dead letter, and a client may have locked its queues meanwhile.
             var master = Lookup.MasterOf(await routes.OfAsync(TopicNames.Retry(Name)).ConfigureAwait(false), sent.Queue.BrokerName);
-            var stored = await _call.Admin.Messages.GetAtAsync(master, offset, _call.Token).ConfigureAwait(false);
+            var stored = await call.Admin.Messages.GetAtAsync(master, offset, call.Token).ConfigureAwait(false);
             return stored?.Topic == TopicNames.Dlq(Name) ? throw new OperationException(Refusals.NoRetries, Name) : sent;
         };
     }
 
     /// <summary>Whether the group is declared as ordered, or its client consumes in order, or no client is connected to tell.</summary>
-    public async Task<bool> MayBeOrderedAsync() => _clients is null
-        || _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) || await HasOrderlyClientAsync().ConfigureAwait(false);
+    public async Task<bool> MayBeOrderedAsync() => clients is null
+        || group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) || await HasOrderlyClientAsync().ConfigureAwait(false);
 
     /// <summary>Whether the group's clients pop the message's topic.</summary>
     /// <exception cref="OperationException">Nothing shows it, or the clients read no retry topic.</exception>
@@ -75,17 +69,17 @@ internal sealed class GroupInbox
     {
         var topic = message.OriginalTopic;
         if (!_popsByTopic.TryGetValue(topic, out var pops)) _popsByTopic[topic] = pops = await ReadPopsAsync(topic).ConfigureAwait(false);
-        if (_clients is null && message.DeadLetterGroup == Name)
+        if (clients is null && message.DeadLetterGroup == Name)
         {
             // A dead letter of a popping group has passed its retry topic, unless the group has no retries.
             if (message.Received.Property(MessageProperties.FirstPopTime) is not null) pops = true;
-            else if (_group.Configs.Values.All(static one => one is { RetryMaxTimes: > 0, ConsumeMessageOrderly: false })) pops ??= false;
+            else if (group.Configs.Values.All(static one => one is { RetryMaxTimes: > 0, ConsumeMessageOrderly: false })) pops ??= false;
         }
 
         return pops switch
         {
             null => throw new OperationException(Refusals.UnknownClients, Name),
-            true when _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) =>
+            true when group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) =>
                 throw new OperationException(Refusals.NoRetries, Name),
             _ => pops.Value,
         };
@@ -96,10 +90,10 @@ internal sealed class GroupInbox
     /// </summary>
     private async Task<bool> BecomesDeadLetterAsync()
     {
-        var master = (await Lookup.MastersAsync(_call, []).ConfigureAwait(false))[0];
-        return (await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false)).Is50
+        var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
+        return (await BrokerRelease.OfAsync(call, master).ConfigureAwait(false)).Is50
             ? await HasOrderlyClientAsync().ConfigureAwait(false)
-            : _group.Configs.Values.Any(static one => one.RetryMaxTimes == 0);
+            : group.Configs.Values.Any(static one => one.RetryMaxTimes == 0);
     }
 
     private async Task<bool> HasOrderlyClientAsync() =>
@@ -109,17 +103,17 @@ internal sealed class GroupInbox
     {
         // The proxy reports its popping clients with the types of pulling ones, but without this subscription.
         var retry = TopicNames.Retry(Name);
-        if (_clients?.Subscriptions.Any(one => one.Topic == retry) == true) return false;
-        var master = (await Lookup.MastersAsync(_call, []).ConfigureAwait(false))[0];
-        var hasPop = (await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false)).Is50;
+        if (clients?.Subscriptions.Any(one => one.Topic == retry) == true) return false;
+        var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
+        var hasPop = (await BrokerRelease.OfAsync(call, master).ConfigureAwait(false)).Is50;
         // Clients that poll their queues read no retry topic.
-        if (_clients is not null)
+        if (clients is not null)
         {
             return hasPop && !await PollsAsync().ConfigureAwait(false) ? true : throw new OperationException(Refusals.NoRetries, Name);
         }
 
         if (!hasPop) return false;
-        var topics = (await _call.Reader.Groups.GetProgressAsync(Name, null, _call.Token).ConfigureAwait(false)).Queues
+        var topics = (await call.Reader.Groups.GetProgressAsync(Name, null, call.Token).ConfigureAwait(false)).Queues
             .Select(static one => one.Key.Topic).ToHashSet();
         return topics.Contains(retry) ? false
             : topics.Overlaps([PopTopics.StoredRetry(topic, Name, v2: false), PopTopics.StoredRetry(topic, Name, v2: true)]) ? true
@@ -128,15 +122,15 @@ internal sealed class GroupInbox
 
     /// <summary>The proxy's simple consumers have the same type as polling clients, but only those report that type themselves.</summary>
     private async Task<bool> PollsAsync() =>
-        _clients!.ConsumeType == "CONSUME_ACTIVELY" && await ClientSettingAsync("PROP_CONSUME_TYPE").ConfigureAwait(false) is not null;
+        clients!.ConsumeType == "CONSUME_ACTIVELY" && await ClientSettingAsync("PROP_CONSUME_TYPE").ConfigureAwait(false) is not null;
 
     /// <summary>Returns a value from the report of the first client; null when it has none or doesn't answer.</summary>
     private async Task<string?> ClientSettingAsync(string name)
     {
-        if (_clients is null) return null;
+        if (clients is null) return null;
         try
         {
-            var report = await _call.Admin.Groups.GetRunningInfoAsync(Name, _clients.Connections[0].ClientId, false, _call.Token)
+            var report = await call.Admin.Groups.GetRunningInfoAsync(Name, clients.Connections[0].ClientId, false, call.Token)
                 .ConfigureAwait(false);
             return FastJson.Parse(Encoding.UTF8.GetBytes(report))["properties"][name].AsString();
         }

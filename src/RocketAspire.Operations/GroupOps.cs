@@ -74,19 +74,12 @@ internal static class GroupOps
         OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names, bool withOffsets)
     {
         await call.ChangeEachAsync(names, name => call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token)).ConfigureAwait(false);
-        await ReadBack.CheckEachAsync(
-            call, $"{(names is [var only] ? "group " + only : "a group")} was deleted, but a client may have created it again",
-            masters.Select(static one => one.Address),
-            async address =>
-                names.FirstOrDefault((await MasterTables.GroupsAsync(call, address).ConfigureAwait(false)).ContainsKey) is { } left
-                ? new(Refusals.StillThere, address, left)
-                : null).ConfigureAwait(false);
+        await Writer.ConfirmDeletionAsync(call, "group", masters, names).ConfigureAwait(false);
     }
 
     public static async Task NoteClientsAsync(OperationContext call, string name)
     {
-        if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
-            call.NoteThat(Notes.GroupComesBack, name);
+        if (await OffsetOps.IsOnlineAsync(call, name).ConfigureAwait(false)) call.NoteThat(Notes.GroupComesBack, name);
     }
 
     public static Task WriteAsync(OperationContext call, string failure, IReadOnlyList<GroupWrite> writes) =>

@@ -25,6 +25,5 @@ internal sealed record MasterTables(
         AskAsync(call, address, RequestCode.UpdateAndCreateSubscriptiongroup, group.Encode());
 
     private static async Task<ReadOnlyMemory<byte>> AskAsync(OperationContext call, string address, int code, byte[]? body = null) =>
-        (await call.Connection.DemandAsync(address, RemotingCommand.CreateRequest(code, null, body), call.Token).ConfigureAwait(false))
-            .Body;
+        (await call.Admin.Calls.DemandAsync(address, code, null, call.Token, body).ConfigureAwait(false)).Body;
 }

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Platform;
@@ -28,7 +26,7 @@ internal sealed class SeenGroups
     /// <param name="warn">Receives why the stored groups can't be read.</param>
     public SeenGroups(string? parent, string owner, Action<string> warn)
     {
-        _folder = parent is null ? null : Path.Combine(parent, "groups", HashOf(owner));
+        _folder = parent is null ? null : Path.Combine(parent, "groups", ShortHash.Of(owner));
         try
         {
             foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Extension) : [])
@@ -99,8 +97,6 @@ internal sealed class SeenGroups
         if (Directory.Exists(_folder)) SystemFiles.Current.DeleteFolder(_folder);
     }
 
-    /// <summary>File systems differ in the names that they allow and tell apart.</summary>
-    private static string HashOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 8));
-
-    private string FileOf(string group) => Path.Combine(_folder!, HashOf(group) + Extension);
+    /// <summary>A hash, because file systems differ in the names that they allow and tell apart.</summary>
+    private string FileOf(string group) => Path.Combine(_folder!, ShortHash.Of(group) + Extension);
 }

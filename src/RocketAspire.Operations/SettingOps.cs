@@ -133,8 +133,7 @@ internal static class SettingOps
         ?? (ReadAtStart.Any(part => key.Contains(part, StringComparison.Ordinal)) ? NextStart : null);
 
     private static async Task<string?> SendAsync(OperationContext call, string node, int code, Settings settings) =>
-        (await call.Connection.DemandAsync(
-            node, RemotingCommand.CreateRequest(code, null, Encoding.UTF8.GetBytes(PropertiesFile.Write(settings))), call.Token)
+        (await call.Admin.Calls.DemandAsync(node, code, null, call.Token, Encoding.UTF8.GetBytes(PropertiesFile.Write(settings)))
             .ConfigureAwait(false)).Remark;
 
     /// <param name="WriteAsync">Returns the remark of the node's answer.</param>

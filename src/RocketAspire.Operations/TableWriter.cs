@@ -44,6 +44,17 @@ internal sealed class TableWriter<TEntry>(
         }
     }
 
+    /// <summary>Throws when a master still has one of the deleted entries.</summary>
+    public Task ConfirmDeletionAsync(OperationContext call, string noun, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names)
+    {
+        var failure = $"{(names is [var only] ? $"{noun} {only}" : $"a {noun}")} was deleted, but a client may have created it again";
+        return ReadBack.CheckEachAsync(call, failure, masters.Select(static one => one.Address), async address =>
+        {
+            var table = await readAsync(call, address).ConfigureAwait(false);
+            return names.FirstOrDefault(table.ContainsKey) is { } left ? new(Refusals.StillThere, address, left) : null;
+        });
+    }
+
     private async Task SendAsync(OperationContext call, string address, List<ITableWrite<TEntry>> writes)
     {
         if (writes.Count == 1 || !await TakesListsAsync(call, address).ConfigureAwait(false))

@@ -97,13 +97,7 @@ internal static class TopicOps
     public static async Task DeleteAsync(OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names)
     {
         await call.ChangeEachAsync(names, name => call.Admin.Topics.DeleteAsync(name, call.Token)).ConfigureAwait(false);
-        await ReadBack.CheckEachAsync(
-            call, $"{(names is [var only] ? "topic " + only : "a topic")} was deleted, but a client may have created it again",
-            masters.Select(static one => one.Address),
-            async address =>
-                names.FirstOrDefault((await MasterTables.TopicsAsync(call, address).ConfigureAwait(false)).ContainsKey) is { } left
-                ? new(Refusals.StillThere, address, left)
-                : null).ConfigureAwait(false);
+        await Writer.ConfirmDeletionAsync(call, "topic", masters, names).ConfigureAwait(false);
     }
 
     /// <summary>Returns the settings that the first broker with the topic has.</summary>

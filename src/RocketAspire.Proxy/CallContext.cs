@@ -5,32 +5,19 @@ using Microsoft.AspNetCore.Http;
 namespace RocketAspire.Proxy;
 
 /// <summary>The caller and the deadline of a gRPC call. Values are read on demand, because most calls need few of them.</summary>
-internal sealed class CallContext
+internal sealed class CallContext(ServerCallContext call, CancellationToken stopping, CancellationToken ended)
 {
     private static readonly Version KindsSince = new(5, 2, 1);
 
-    private readonly HttpContext _http;
-
-    private CallContext(ServerCallContext call, CancellationToken stopping, CancellationToken ended)
-    {
-        _http = call.GetHttpContext();
-        Deadline =
-            call.Deadline == System.DateTime.MaxValue
-                ? null
-                : new DateTimeOffset(System.DateTime.SpecifyKind(call.Deadline, DateTimeKind.Utc));
-        Gone = call.CancellationToken;
-        Stopping = stopping;
-        Ended = ended;
-        ClientId = Header("x-mq-client-id") ?? "";
-    }
+    private readonly HttpContext _http = call.GetHttpContext();
 
     /// <summary>Empty when the client sent none.</summary>
-    public string ClientId { get; }
+    public string ClientId { get; } = Header(call.GetHttpContext(), "x-mq-client-id") ?? "";
 
     /// <summary>Null when the client sent none.</summary>
-    public string? ClientVersion => Header("x-mq-client-version");
+    public string? ClientVersion => Header(_http, "x-mq-client-version");
 
-    public string Language => Header("x-mq-language") ?? "OTHER";
+    public string Language => Header(_http, "x-mq-language") ?? "OTHER";
 
     /// <summary>
     /// False for Java and .NET clients before 5.2.1, whose sends fail when a route names a message type that was added later.
@@ -54,31 +41,33 @@ internal sealed class CallContext
         : remote;
 
     /// <summary>The header by which it says who it is; null: none.</summary>
-    public string? Authorization => Header("authorization");
+    public string? Authorization => Header(_http, "authorization");
 
     /// <summary>The header that is signed; null: none.</summary>
-    public string? DateTime => Header("x-mq-date-time");
+    public string? DateTime => Header(_http, "x-mq-date-time");
 
     /// <summary>When the client stops waiting; null for never.</summary>
-    public DateTimeOffset? Deadline { get; }
+    public DateTimeOffset? Deadline { get; } =
+        call.Deadline == System.DateTime.MaxValue
+            ? null
+            : new DateTimeOffset(System.DateTime.SpecifyKind(call.Deadline, DateTimeKind.Utc));
 
     /// <summary>Cancelled when the client is gone or its deadline is over, so that no answer is needed.</summary>
-    public CancellationToken Gone { get; }
+    public CancellationToken Gone { get; } = call.CancellationToken;
 
-    public CancellationToken Stopping { get; }
+    public CancellationToken Stopping { get; } = stopping;
 
     /// <summary>Cancelled with either.</summary>
-    public CancellationToken Ended { get; }
+    public CancellationToken Ended { get; } = ended;
 
     /// <summary>The proxy stops, and the client still waits for its answer.</summary>
     public bool IsLeftByProxy => Stopping.IsCancellationRequested && !Gone.IsCancellationRequested;
-
-    public static CallContext Of(ServerCallContext call, CancellationToken stopping, CancellationToken ended) => new(call, stopping, ended);
 
     /// <summary>Milliseconds until the deadline; null: there is none.</summary>
     /// <remarks>gRPC computes the deadline by the system's clock, also when a test has set the proxy's clock ahead.</remarks>
     public long? RemainingMs => Deadline is { } deadline ? (long)(deadline - DateTimeOffset.UtcNow).TotalMilliseconds : null;
 
     /// <summary>The last one counts, as in gRPC.</summary>
-    private string? Header(string name) => _http.Request.Headers.TryGetValue(name, out var values) && values.Count > 0 ? values[^1] : null;
+    private static string? Header(HttpContext http, string name) =>
+        http.Request.Headers.TryGetValue(name, out var values) && values.Count > 0 ? values[^1] : null;
 }

@@ -12,6 +12,8 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Platform;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Callbacks;
 using RocketAspire.Proxy.Calls;
@@ -26,40 +28,17 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Proxy;
 
 /// <summary>A running proxy: gRPC and optionally remoting towards clients, remoting towards the brokers of any RocketMQ cluster.</summary>
-internal sealed class EmbeddedProxy : IAsyncDisposable
+internal sealed class EmbeddedProxy(
+    WebApplication host, RocketMQConnection connection, TlsServer? tls, CancellationTokenSource stopping, Task background,
+    ProxyMetrics metrics, IPEndPoint endpoint) : IAsyncDisposable
 {
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(3);
 
-    private readonly WebApplication _host;
-    private readonly RocketMQConnection _connection;
-    private readonly TlsServer? _tls;
-    private readonly CancellationTokenSource _stopping;
-    private readonly Task _background;
-    private readonly ProxyMetrics _metrics;
     private RemotingListener? _remoting;
     private bool _isDisposed;
 
-    private EmbeddedProxy(
-        WebApplication host,
-        RocketMQConnection connection,
-        TlsServer? tls,
-        CancellationTokenSource stopping,
-        Task background,
-        ProxyMetrics metrics,
-        IPEndPoint endpoint
-    )
-    {
-        _metrics = metrics;
-        _host = host;
-        _connection = connection;
-        _tls = tls;
-        _stopping = stopping;
-        _background = background;
-        Endpoint = endpoint;
-    }
-
     /// <summary>Where it listens; port 0 has become a real one.</summary>
-    public IPEndPoint Endpoint { get; }
+    public IPEndPoint Endpoint { get; } = endpoint;
 
     /// <summary>The address of the remoting port; null when the options ask for none, or when the port is in use.</summary>
     public IPEndPoint? RemotingEndpoint => _remoting?.Endpoint;
@@ -76,18 +55,19 @@ internal sealed class EmbeddedProxy : IAsyncDisposable
         var names = new BrokerNames();
         var questions = new ClientQuestions(options.Time);
         var transactions = new TransactionIds(options);
+        var consumers = new ConsumerCallbacks(clients, questions, options);
         var connection = Connect(options, loggerFactory, [
             new CheckTransactionStateProcessor(clients, names, transactions, options, logger),
-            new GetConsumerRunningInfoProcessor(clients, questions, options),
-            new ConsumeMessageDirectlyProcessor(clients, questions, options),
+            Processor.Of<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo, consumers.GetRunningInfoAsync),
+            Processor.Of<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly, consumers.ConsumeDirectlyAsync),
             new NotifyUnsubscribeLiteProcessor(clients),
         ]);
         var tls = TlsServer.Create(options.Tls, options.Time, loggerFactory, protocol: SslApplicationProtocol.Http2);
         var cluster = new ClusterKnowledge(connection, options, names);
-        var heartbeats = new ProducerHeartbeats(cluster, clients, options, logger);
+        var heartbeats = new ProducerHeartbeats(cluster, clients, logger);
         var renewal = new ReceiptRenewal(cluster, clients, new PoppedMessages(cluster, options), options, logger);
         var metrics = new ProxyMetrics(options, clients);
-        var lite = new SyncLiteSubscriptionCall(cluster, clients, options);
+        var lite = new SyncLiteSubscriptionCall(cluster, clients);
         var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection, AdminScope.OfService));
         var gate = new AccessGate(rules, logger);
         var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, transactions, options, logger);
@@ -111,20 +91,16 @@ internal sealed class EmbeddedProxy : IAsyncDisposable
         var address = new Uri(host.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First());
         var endpoint = new IPEndPoint(options.Listen.Address, address.Port);
         Log.Listening(logger, endpoint.ToString());
+        Task Every(TimeSpan interval, Func<CancellationToken, Task> work) =>
+            Periodic.RunAsync(options, interval, work, logger, stopping.Token);
         var background = Task.WhenAll(
             FirstCalls.MakeAsync(endpoint, tls is not null, stopping.Token),
             TellIfAloneAsync(cluster, options, logger, stopping.Token),
-            Periodic.RunAsync(options, options.ProducerHeartbeatInterval, heartbeats.TellAsync, logger, stopping.Token),
-            Periodic.RunAsync(options, options.RenewInterval, renewal.RunAsync, logger, stopping.Token),
-            Periodic.RunAsync(options, SyncLiteSubscriptionCall.Interval, lite.RepeatAsync, logger, stopping.Token),
-            Periodic.RunAsync(
-                options,
-                ConsumerHeartbeats.Step,
-                new ConsumerHeartbeats(cluster, clients, options, logger).RunAsync,
-                logger,
-                stopping.Token
-            ),
-            Periodic.RunAsync(options, options.ClientTimeout / 10, _ => Sweep(clients, transactions), logger, stopping.Token)
+            Every(options.ProducerHeartbeatInterval, heartbeats.TellAsync),
+            Every(options.RenewInterval, renewal.RunAsync),
+            Every(SyncLiteSubscriptionCall.Interval, lite.RepeatAsync),
+            Every(ConsumerHeartbeats.Step, new ConsumerHeartbeats(cluster, clients, options, logger).RunAsync),
+            Every(options.ClientTimeout / 10, _ => Sweep(clients, transactions))
         );
         return new EmbeddedProxy(host, connection, tls, stopping, background, metrics, endpoint) { _remoting = remoting };
     }
@@ -132,15 +108,15 @@ internal sealed class EmbeddedProxy : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await stopping.CancelAsync().ConfigureAwait(false);
         if (_remoting is not null) await _remoting.DisposeAsync().ConfigureAwait(false);
-        await _host.StopAsync().ConfigureAwait(false);
-        await _host.DisposeAsync().ConfigureAwait(false);
-        await _background.ConfigureAwait(false);
-        await _connection.DisposeAsync().ConfigureAwait(false);
-        if (_tls is not null) await _tls.DisposeAsync().ConfigureAwait(false);
-        _metrics.Dispose();
-        _stopping.Dispose();
+        await host.StopAsync().ConfigureAwait(false);
+        await host.DisposeAsync().ConfigureAwait(false);
+        await background.ConfigureAwait(false);
+        await connection.DisposeAsync().ConfigureAwait(false);
+        if (tls is not null) await tls.DisposeAsync().ConfigureAwait(false);
+        metrics.Dispose();
+        stopping.Dispose();
     }
 
     private static RocketMQConnection Connect(ProxyOptions options, ILoggerFactory loggerFactory, IRequestProcessor[] callbacks) => new(
@@ -183,7 +159,7 @@ internal sealed class EmbeddedProxy : IAsyncDisposable
             new ChangeInvisibleDurationCall(popped, renewal, options),
             new ForwardMessageToDeadLetterQueueCall(popped, renewal),
             new EndTransactionCall(cluster, transactions, options, logger),
-            new RecallMessageCall(cluster, options),
+            new RecallMessageCall(cluster),
             new HeartbeatCall(clients),
             new NotifyClientTerminationCall(clients, lite),
             new TelemetryCall(cluster, clients, heartbeats, new NewGroups(cluster, newTopics), gate, questions, options),

@@ -36,74 +36,41 @@ internal sealed class MessagingCalls(
     : MessagingService.MessagingServiceBase
 {
     public override Task<QueryRouteResponse> QueryRoute(QueryRouteRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.QueryRoute.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.QueryRoute.AnswerAsync);
 
     public override Task<QueryAssignmentResponse> QueryAssignment(QueryAssignmentRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.QueryAssignment.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.QueryAssignment.AnswerAsync);
 
     public override Task<SendMessageResponse> SendMessage(SendMessageRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.SendMessage.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.SendMessage.AnswerAsync);
 
     public override Task<AckMessageResponse> AckMessage(AckMessageRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.AckMessage.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.AckMessage.AnswerAsync);
 
     public override Task<ChangeInvisibleDurationResponse> ChangeInvisibleDuration(
-        ChangeInvisibleDurationRequest request,
-        ServerCallContext context
-    ) =>
-        AnswerAsync(
-            context,
-            request,
-            call => calls.ChangeInvisibleDuration.AnswerAsync(call, request),
-            static status => new() { Status = status }
-        );
+        ChangeInvisibleDurationRequest request, ServerCallContext context) =>
+        AnswerAsync(context, request, calls.ChangeInvisibleDuration.AnswerAsync);
 
     public override Task<ForwardMessageToDeadLetterQueueResponse> ForwardMessageToDeadLetterQueue(
-        ForwardMessageToDeadLetterQueueRequest request,
-        ServerCallContext context
-    ) =>
-        AnswerAsync(
-            context,
-            request,
-            call => calls.ForwardMessageToDeadLetterQueue.AnswerAsync(call, request),
-            static status => new() { Status = status }
-        );
+        ForwardMessageToDeadLetterQueueRequest request, ServerCallContext context) =>
+        AnswerAsync(context, request, calls.ForwardMessageToDeadLetterQueue.AnswerAsync);
 
     public override Task<EndTransactionResponse> EndTransaction(EndTransactionRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.EndTransaction.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.EndTransaction.AnswerAsync);
 
     public override Task<RecallMessageResponse> RecallMessage(RecallMessageRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, call => calls.RecallMessage.AnswerAsync(call, request), static status => new() { Status = status });
+        AnswerAsync(context, request, calls.RecallMessage.AnswerAsync);
 
     public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context) =>
-        AnswerAsync(
-            context,
-            request,
-            call => Task.FromResult(calls.Heartbeat.Answer(call, request)),
-            static status => new() { Status = status }
-        );
+        AnswerAsync(context, request, (call, heartbeat) => Task.FromResult(calls.Heartbeat.Answer(call, heartbeat)));
 
     public override Task<NotifyClientTerminationResponse> NotifyClientTermination(
-        NotifyClientTerminationRequest request,
-        ServerCallContext context
-    ) =>
-        AnswerAsync(
-            context,
-            request,
-            call => calls.NotifyClientTermination.AnswerAsync(call, request),
-            static status => new() { Status = status }
-        );
+        NotifyClientTerminationRequest request, ServerCallContext context) =>
+        AnswerAsync(context, request, calls.NotifyClientTermination.AnswerAsync);
 
     public override Task<SyncLiteSubscriptionResponse> SyncLiteSubscription(
-        SyncLiteSubscriptionRequest request,
-        ServerCallContext context
-    ) =>
-        AnswerAsync(
-            context,
-            request,
-            call => calls.SyncLiteSubscription.AnswerAsync(call, request),
-            static status => new() { Status = status }
-        );
+        SyncLiteSubscriptionRequest request, ServerCallContext context) =>
+        AnswerAsync(context, request, calls.SyncLiteSubscription.AnswerAsync);
 
     public override async Task ReceiveMessage(
         ReceiveMessageRequest request,
@@ -112,7 +79,7 @@ internal sealed class MessagingCalls(
     )
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, stopping);
-        var call = CallContext.Of(context, stopping, ended.Token);
+        var call = new CallContext(context, stopping, ended.Token);
         var began = metrics.Begin();
         Status? wrong = null;
         try
@@ -152,7 +119,7 @@ internal sealed class MessagingCalls(
     )
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, stopping);
-        var call = CallContext.Of(context, stopping, ended.Token);
+        var call = new CallContext(context, stopping, ended.Token);
         try
         {
             traces.End(call, null, await calls.Telemetry.RunAsync(call, requestStream, responseStream).ConfigureAwait(false));
@@ -164,23 +131,19 @@ internal sealed class MessagingCalls(
         }
     }
 
-    private async Task<T> AnswerAsync<T>(
-        ServerCallContext context,
-        IMessage request,
-        Func<CallContext, Task<T>> answer,
-        Func<Status, T> refuse
-    )
-        where T : class, IMessage
+    private async Task<T> AnswerAsync<TRequest, T>(ServerCallContext context, TRequest request, Func<CallContext, TRequest, Task<T>> answer)
+        where TRequest : IMessage
+        where T : class, IMessage, new()
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, stopping);
-        var call = CallContext.Of(context, stopping, ended.Token);
+        var call = new CallContext(context, stopping, ended.Token);
         var began = metrics.Begin();
         T response;
         try
         {
             response = await RefuseAsync(call, request).ConfigureAwait(false) is { } wrong
-                ? refuse(wrong)
-                : await answer(call).ConfigureAwait(false);
+                ? Statuses.Answer<T>(wrong)
+                : await answer(call, request).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (call.IsLeftByProxy)
         {
@@ -188,11 +151,11 @@ internal sealed class MessagingCalls(
         }
         catch (Exception e) when (IsExpected(e, call))
         {
-            response = refuse(Statuses.Of(e));
+            response = Statuses.Answer<T>(Statuses.Of(e));
         }
         catch (Exception e)
         {
-            response = refuse(Failed(context, e));
+            response = Statuses.Answer<T>(Failed(context, e));
         }
 
         if (began != 0) metrics.End(began, context.Method[(context.Method.LastIndexOf('/') + 1)..], response);

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Globalization;
+using System.Text.Json;
 using Google.Protobuf;
 using RocketAspire.Proxy.Clients;
 using RocketAspire.Proxy.V2;
@@ -81,13 +81,5 @@ internal sealed class ProxyMetrics : IDisposable
     public void Dispose() => _meter.Dispose();
 
     /// <summary><c>SendMessage</c> is <c>send_message</c>.</summary>
-    private static string Snake(string name) =>
-        string.Concat(
-            name.Select(
-                static (c, i) =>
-                    char.IsUpper(c) && i > 0
-                        ? "_" + char.ToLower(c, CultureInfo.InvariantCulture)
-                        : char.ToLower(c, CultureInfo.InvariantCulture).ToString()
-            )
-        );
+    private static string Snake(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 }

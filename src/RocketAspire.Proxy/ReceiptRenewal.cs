@@ -4,6 +4,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Popping;
 using RocketAspire.Proxy.Clients;
 using RocketAspire.Proxy.Cluster;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy;
 
@@ -83,7 +84,7 @@ internal sealed class ReceiptRenewal(
 
     private async Task RenewAsync(Key key, Entry entry, CancellationToken cancellationToken)
     {
-        await entry.Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(entry.Turn, cancellationToken).ConfigureAwait(false);
         try
         {
             if (!_entries.ContainsKey(key)) return;
@@ -101,10 +102,6 @@ internal sealed class ReceiptRenewal(
         {
             if (++entry.Failures >= MaxFailures) _entries.TryRemove(key, out _);
             Log.NotRenewed(logger, key.MessageId, key.Group, e.Message);
-        }
-        finally
-        {
-            entry.Turn.Release();
         }
     }
 

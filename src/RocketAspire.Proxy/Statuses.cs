@@ -23,6 +23,15 @@ internal static class Statuses
     public static Status? In(IMessage answer) =>
         answer as Status ?? answer.Descriptor.FindFieldByName("status")?.Accessor.GetValue(answer) as Status;
 
+    /// <summary>An answer that has only a status.</summary>
+    public static T Answer<T>(Status status)
+        where T : IMessage, new()
+    {
+        var answer = new T();
+        answer.Descriptor.FindFieldByName("status").Accessor.SetValue(answer, status);
+        return answer;
+    }
+
     /// <param name="message">Null: the code's name.</param>
     public static Status Of(Code code, string? message = null) => new() { Code = code, Message = message ?? NameOf(code) };
 

@@ -89,5 +89,6 @@ internal sealed record TimeoutNow(RaftHeader Header) : RaftMessage(Header);
 /// <param name="Tables">The metadata as of some offset at or after <paramref name="Start"/>. Empty when it leaves the core: the driver puts
 /// it in before it sends.</param>
 /// <param name="Sequence">Rising; the answer repeats it.</param>
-internal sealed record InstallBase(RaftHeader Header, long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables, long Sequence)
+internal sealed record InstallBase(
+    RaftHeader Header, long Start, IReadOnlyList<TermStart> Terms, ReadOnlyMemory<byte> Tables, long Sequence)
     : RaftMessage(Header);

@@ -3,23 +3,15 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Remoting;
 
 /// <summary>Requests of one connection that wait for their answers. One timer for all of them, armed for the nearest deadline.</summary>
-internal sealed class CallTable : IDisposable
+internal sealed class CallTable(TimeProvider time, string address) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, Call> _calls = [];
-    private readonly TimeProvider _time;
-    private readonly string _address;
     private ITimer? _timer;
     private long _armedFor = long.MaxValue;
     private long _lastUnanswered = long.MinValue;
     private int _lastOpaque;
     private string? _closedReason;
-
-    public CallTable(TimeProvider time, string address)
-    {
-        _time = time;
-        _address = address;
-    }
 
     public int Count
     {
@@ -35,12 +27,12 @@ internal sealed class CallTable : IDisposable
     /// <summary>Gives the request its opaque and starts its clock.</summary>
     public Call Add(RemotingCommand request, TimeSpan timeout, CallPatience silenceLimit = default)
     {
-        var now = _time.GetTimestamp();
+        var now = time.GetTimestamp();
         var deadline = timeout == Timeout.InfiniteTimeSpan ? long.MaxValue : now + Ticks(timeout);
         var call = new Call(request.Code, timeout, deadline, now, silenceLimit);
         lock (_gate)
         {
-            if (_closedReason is not null) throw new RemotingSendException(_address, _closedReason);
+            if (_closedReason is not null) throw new RemotingSendException(address, _closedReason);
             // A call that waits for very long may still hold the number when the counter comes round.
             do call.Opaque = ++_lastOpaque & int.MaxValue;
             while (!_calls.TryAdd(call.Opaque, call));
@@ -96,7 +88,7 @@ internal sealed class CallTable : IDisposable
         }
 
         foreach (var call in ended)
-            call.TrySetException(new RemotingTimeoutException(_address, call.Code, _time.GetElapsedTime(call.Started)));
+            call.TrySetException(new RemotingTimeoutException(address, call.Code, time.GetElapsedTime(call.Started)));
         return ended.Count;
     }
 
@@ -114,20 +106,20 @@ internal sealed class CallTable : IDisposable
             _timer = null;
         }
 
-        foreach (var call in failed) call.TrySetException(new RemotingSendException(_address, reason));
+        foreach (var call in failed) call.TrySetException(new RemotingSendException(address, reason));
     }
 
     public void Dispose() => Close("closed");
 
-    private long Ticks(TimeSpan span) => (long)(span.TotalSeconds * _time.TimestampFrequency);
+    private long Ticks(TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
 
     private void Arm(long deadline)
     {
         _armedFor = deadline;
-        var due = _time.GetElapsedTime(_time.GetTimestamp(), deadline);
+        var due = time.GetElapsedTime(time.GetTimestamp(), deadline);
         // A timer counts whole milliseconds: rounding up avoids one that fires just before its deadline.
         due = TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(due.TotalMilliseconds), 0, int.MaxValue));
-        if (_timer is null) _timer = _time.CreateTimer(static state => ((CallTable)state!).Sweep(), this, due, Timeout.InfiniteTimeSpan);
+        if (_timer is null) _timer = time.CreateTimer(static state => ((CallTable)state!).Sweep(), this, due, Timeout.InfiniteTimeSpan);
         else _timer.Change(due, Timeout.InfiniteTimeSpan);
     }
 
@@ -137,7 +129,7 @@ internal sealed class CallTable : IDisposable
         lock (_gate)
         {
             if (_closedReason is not null) return;
-            var now = _time.GetTimestamp();
+            var now = time.GetTimestamp();
             var next = long.MaxValue;
             foreach (var call in _calls.Values)
             {
@@ -155,7 +147,7 @@ internal sealed class CallTable : IDisposable
             if (next != long.MaxValue) Arm(next);
         }
 
-        foreach (var call in expired ?? []) call.TrySetException(new RemotingTimeoutException(_address, call.Code, call.Timeout));
+        foreach (var call in expired ?? []) call.TrySetException(new RemotingTimeoutException(address, call.Code, call.Timeout));
     }
 
     internal sealed class Call(int code, TimeSpan timeout, long deadline, long started, CallPatience silenceLimit)

@@ -7,26 +7,15 @@ namespace RocketAspire.Remoting;
 
 /// <summary>Listens and answers. Plain sockets: no host and no container to start.</summary>
 /// <remarks>Kestrel's transport reads 4 KiB at a time, which would slow down large frames and batches.</remarks>
-internal sealed class RemotingServer : IAsyncDisposable
+internal sealed class RemotingServer(RequestDispatcher dispatcher, RemotingServerOptions options, ILogger logger) : IAsyncDisposable
 {
     private const int Backlog = 1024;
 
     private readonly List<Socket> _listeners = [];
     private readonly List<Task> _accepting = [];
-    private readonly RequestDispatcher _dispatcher;
-    private readonly RemotingServerOptions _options;
-    private readonly ConnectionSet _connections;
-    private readonly ILogger _logger;
+    private readonly ConnectionSet _connections = new(options);
     private bool _aborted;
     private int _stopped;
-
-    private RemotingServer(RequestDispatcher dispatcher, RemotingServerOptions options, ILogger logger)
-    {
-        _dispatcher = dispatcher;
-        _options = options;
-        _logger = logger;
-        _connections = new ConnectionSet(options);
-    }
 
     /// <summary>Raised once for each connection that ended, after its calls have failed.</summary>
     public event Action<RemotingConnection>? Closed;
@@ -76,7 +65,7 @@ internal sealed class RemotingServer : IAsyncDisposable
         if (Interlocked.Exchange(ref _stopped, 1) != 0) return;
         foreach (var listener in _listeners) listener.Dispose();
         await Task.WhenAll(_accepting).ConfigureAwait(false);
-        await _connections.StopAsync(_options.StopGrace).ConfigureAwait(false);
+        await _connections.StopAsync(options.StopGrace).ConfigureAwait(false);
         _connections.Dispose();
     }
 
@@ -112,7 +101,7 @@ internal sealed class RemotingServer : IAsyncDisposable
         for (var i = 0; i < _listeners.Count; i++)
         {
             var endpoint = BoundEndpoints[i].ToString();
-            RemotingLog.Listening(_logger, endpoint);
+            RemotingLog.Listening(logger, endpoint);
             _accepting.Add(AcceptAsync(_listeners[i], endpoint));
         }
     }
@@ -128,10 +117,10 @@ internal sealed class RemotingServer : IAsyncDisposable
                 socket.NoDelay = true;
                 var connection = new RemotingConnection(
                     socket,
-                    _options.Network.Accept(socket, peer: null),
-                    _dispatcher,
-                    _options,
-                    _logger
+                    options.Network.Accept(socket, peer: null),
+                    dispatcher,
+                    options,
+                    logger
                 );
                 connection.Closed += ended => Closed?.Invoke(ended);
                 _connections.Run(connection);
@@ -143,7 +132,7 @@ internal sealed class RemotingServer : IAsyncDisposable
                 socket?.Dispose();
                 if (Volatile.Read(ref _stopped) != 0 || Volatile.Read(ref _aborted)) return;
                 // The peer was gone before it was taken, or descriptors have run out: then others may end meanwhile.
-                RemotingLog.AcceptFailed(_logger, endpoint, e.Message.ReplaceLineEndings(" "));
+                RemotingLog.AcceptFailed(logger, endpoint, e.Message.ReplaceLineEndings(" "));
                 if (socket is null) await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
             }
         }

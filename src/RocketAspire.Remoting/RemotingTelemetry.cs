@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Reflection;
-using System.Text;
+using System.Text.Json;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Remoting;
@@ -56,20 +56,8 @@ internal static class RemotingTelemetry
                 .Where(static f => f.IsLiteral && f.FieldType == typeof(int))
         )
         {
-            names.TryAdd((int)field.GetRawConstantValue()!, SnakeCase(field.Name));
+            names.TryAdd((int)field.GetRawConstantValue()!, JsonNamingPolicy.SnakeCaseLower.ConvertName(field.Name));
         }
         return names;
-    }
-
-    private static string SnakeCase(string pascal)
-    {
-        var text = new StringBuilder(pascal.Length + 8);
-        foreach (var c in pascal)
-        {
-            if (char.IsUpper(c) && text.Length > 0) text.Append('_');
-            text.Append(char.ToLowerInvariant(c));
-        }
-
-        return text.ToString();
     }
 }

@@ -44,7 +44,15 @@ internal sealed class RequestDispatcher
     )
     {
         request.ReceivedAt = Stopwatch.GetTimestamp();
-        var answer = await AnswerAsync(connection, request, cancellationToken).ConfigureAwait(false);
+        RemotingCommand? answer;
+        try
+        {
+            answer = await BeginAsync(connection, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            answer = Explain(connection, request, e);
+        }
         // One that is held is measured when its answer goes out.
         if (answer is not null || request.IsOneway) RemotingTelemetry.Record(connection, request, answer, isLongPolling: false);
         return answer;
@@ -63,16 +71,6 @@ internal sealed class RequestDispatcher
     /// <summary>What is answered when a processor has failed; null when the connection is closed.</summary>
     internal RemotingCommand? Explain(RemotingConnection connection, RemotingCommand request, Exception exception) =>
         exception is OperationCanceledException && !connection.IsOpen ? null : Failed(connection, request, exception);
-
-    private ValueTask<RemotingCommand?> AnswerAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
-    {
-        var answer = BeginAsync(connection, request, cancellationToken);
-        return answer.IsCompletedSuccessfully ? answer : AwaitAsync(connection, request, answer);
-    }
 
     private ValueTask<RemotingCommand?> BeginAsync(
         RemotingConnection connection,
@@ -109,22 +107,6 @@ internal sealed class RequestDispatcher
         catch (Exception e)
         {
             return Failed(connection, request, e);
-        }
-    }
-
-    private async ValueTask<RemotingCommand?> AwaitAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        ValueTask<RemotingCommand?> answer
-    )
-    {
-        try
-        {
-            return await answer.ConfigureAwait(false);
-        }
-        catch (Exception e)
-        {
-            return Explain(connection, request, e);
         }
     }
 

@@ -6,26 +6,20 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Testing;
 
 /// <summary>A certificate of the test server's own, in files: nodes show it, and clients can check it.</summary>
-internal sealed class ServerCertificate
+internal sealed class ServerCertificate(string path, string keyPath)
 {
-    private ServerCertificate(string path, string keyPath)
-    {
-        Path = path;
-        Settings = new TlsSettings
-        {
-            Mode = TlsMode.Enforcing,
-            UseTls = true,
-            TestMode = false,
-            Server = new TlsIdentity(path, keyPath, null, Authenticate: false, null),
-            Client = new TlsIdentity(null, null, null, Authenticate: true, path),
-        };
-    }
-
     /// <summary>PEM, without the key.</summary>
-    public string Path { get; }
+    public string Path { get; } = path;
 
     /// <summary>Of all nodes, towards clients and each other.</summary>
-    public TlsSettings Settings { get; }
+    public TlsSettings Settings { get; } = new()
+    {
+        Mode = TlsMode.Enforcing,
+        UseTls = true,
+        TestMode = false,
+        Server = new TlsIdentity(path, keyPath, null, Authenticate: false, null),
+        Client = new TlsIdentity(null, null, null, Authenticate: true, path),
+    };
 
     public static ServerCertificate Create(string folder)
     {

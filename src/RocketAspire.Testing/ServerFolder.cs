@@ -2,18 +2,10 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Testing;
 
-internal sealed class ServerFolder
+/// <param name="held">The private folder, or the lock on one that the caller named.</param>
+internal sealed class ServerFolder(string path, IDisposable held)
 {
-    // The private folder, or the lock on one that the caller named.
-    private readonly IDisposable _held;
-
-    private ServerFolder(string path, IDisposable held)
-    {
-        Path = path;
-        _held = held;
-    }
-
-    public string Path { get; }
+    public string Path => path;
 
     /// <param name="named">Null makes a private one, below the system's temporary folder.</param>
     public static ServerFolder Open(string? named)
@@ -48,7 +40,7 @@ internal sealed class ServerFolder
     }
 
     /// <summary>Deletes a private folder; one that the caller named stays, for the next server.</summary>
-    public void Release() => _held.Dispose();
+    public void Release() => held.Dispose();
 
     private static FileStream Lock(string folder)
     {

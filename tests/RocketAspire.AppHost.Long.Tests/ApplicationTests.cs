@@ -12,7 +12,7 @@ namespace RocketAspire.AppHost.Long.Tests;
 /// <summary>
 /// A cluster in an application of its own: whatever becomes of it, the rest of the application is as it would be without.
 /// </summary>
-public sealed class ApplicationTests
+public sealed class ApplicationTests : TemporaryFolderCase
 {
     private const string Neighbour = "neighbour";
 
@@ -64,11 +64,10 @@ public sealed class ApplicationTests
     public async Task Each_service_gets_the_addresses_and_one_that_waits_for_the_cluster_finds_the_proxy()
     {
         var ct = Limited(Limit);
-        using var folder = new TemporaryFolder();
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false");
         var cluster = builder.AddRocketMQ("rocketmq");
         // It doesn't wait for the cluster, whose proxy starts much later.
-        builder.AddExecutable("early", TestProgram.Command, ".", TestProgram.Arguments("variables", "ROCKETMQ_", folder["env"]))
+        builder.AddExecutable("early", TestProgram.Command, ".", TestProgram.Arguments("variables", "ROCKETMQ_", Folder["env"]))
             .WithReference(cluster);
         // Like the official clients, it doesn't try again.
         builder.AddExecutable("client", TestProgram.Command, ".", TestProgram.Arguments("connect", "ROCKETMQ_PROXYENDPOINT"))
@@ -82,7 +81,7 @@ public sealed class ApplicationTests
             ct
         );
         Assert.Equal(0, end.Snapshot.ExitCode);
-        await Eventually.TrueAsync("the early service to write what it got", () => File.Exists(folder["env"]));
+        await Eventually.TrueAsync("the early service to write what it got", () => File.Exists(Folder["env"]));
         var topology = cluster.Resource.Topology!;
         Assert.Equal(
             [
@@ -91,7 +90,7 @@ public sealed class ApplicationTests
                 FormattableString.Invariant($"ROCKETMQ_PORT={topology.NameServers[0].Port}"),
                 "ROCKETMQ_PROXYENDPOINT=" + topology.Proxy!.Address,
             ],
-            await File.ReadAllLinesAsync(folder["env"], ct)
+            await File.ReadAllLinesAsync(Folder["env"], ct)
         );
     }
 
@@ -118,10 +117,9 @@ public sealed class ApplicationTests
     public async Task With_kept_data_a_stopping_service_still_reaches_the_broker(bool anotherStillWaits)
     {
         var ct = Limited(Limit);
-        using var folder = new TemporaryFolder();
         await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
-        var cluster = builder.AddRocketMQ("rocketmq").WithDataPath(folder["data"]);
-        var arguments = TestProgram.Arguments("connect-at-stop", cluster.Resource.Topology!.Brokers[0].Address, folder.Path);
+        var cluster = builder.AddRocketMQ("rocketmq").WithDataPath(Folder["data"]);
+        var arguments = TestProgram.Arguments("connect-at-stop", cluster.Resource.Topology!.Brokers[0].Address, Folder.Path);
         builder.AddExecutable("worker", TestProgram.Command, ".", arguments).WithReference(cluster).WaitFor(cluster);
         var another = builder.AddExecutable("another", TestProgram.Command, ".", TestProgram.Arguments("sleep"));
         if (anotherStillWaits) another.WaitForCompletion(builder.CreateResourceBuilder<ExecutableResource>(Neighbour));
@@ -129,14 +127,14 @@ public sealed class ApplicationTests
         var start = app.StartAsync(ct);
         if (!anotherStillWaits) await start;
         await app.ResourceNotifications.WaitForResourceHealthyAsync("worker", ct);
-        await Eventually.TrueAsync("the worker to start", () => File.Exists(folder["started"]));
+        await Eventually.TrueAsync("the worker to start", () => File.Exists(Folder["started"]));
 
         // Ctrl+C does this. Only a host that has started is then stopped, in a test twice.
         app.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         if (anotherStillWaits) await Task.WhenAny(start);
         else await Task.WhenAll(app.StopAsync(ct), app.StopAsync(ct));
 
-        Assert.True(File.Exists(folder["connected"]));
+        Assert.True(File.Exists(Folder["connected"]));
     }
 
     [Fact]

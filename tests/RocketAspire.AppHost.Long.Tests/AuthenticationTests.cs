@@ -11,13 +11,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>Clusters with accounts. <c>RocketMQ__Engine=distribution</c> runs these tests on Apache RocketMQ.</summary>
-public sealed class AuthenticationTests : IDisposable
+public sealed class AuthenticationTests : TemporaryFolderCase
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(null)]
@@ -80,7 +76,7 @@ public sealed class AuthenticationTests : IDisposable
         {
             var settings = cluster.ApplicationBuilder.Configuration;
             settings["Parameters:rocketmq-nodes-secret"] = settings["Parameters:rocketmq-administrator-secret"] = secret;
-            return cluster.WithTopology("single").WithDataPath(_folder["data"]).WithAuthentication().AddTopic("orders", "Orders");
+            return cluster.WithTopology("single").WithDataPath(Folder["data"]).WithAuthentication().AddTopic("orders", "Orders");
         }
     }
 
@@ -96,13 +92,13 @@ public sealed class AuthenticationTests : IDisposable
 
     /// <summary>The service writes down the connection string that it gets.</summary>
     private void AddService(string name, IResourceBuilder<IResourceWithConnectionString> used) => used.ApplicationBuilder
-        .AddExecutable(name, TestProgram.Command, ".", TestProgram.Arguments("variables", "ConnectionStrings__", _folder[name]))
+        .AddExecutable(name, TestProgram.Command, ".", TestProgram.Arguments("variables", "ConnectionStrings__", Folder[name]))
         .WithReference(used).WaitFor(used);
 
     private async Task<string> ConnectionOfAsync(string service)
     {
-        await Eventually.TrueAsync($"{service} to start", () => File.Exists(_folder[service]), Limit);
-        return Assert.Single(await File.ReadAllLinesAsync(_folder[service], Ct)).Split('=', 2)[1];
+        await Eventually.TrueAsync($"{service} to start", () => File.Exists(Folder[service]), Limit);
+        return Assert.Single(await File.ReadAllLinesAsync(Folder[service], Ct)).Split('=', 2)[1];
     }
 
     private sealed class RefusesPoison(ConcurrentQueue<string> handled) : IRocketMQMessageHandler

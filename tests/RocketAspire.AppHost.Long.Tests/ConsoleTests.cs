@@ -7,7 +7,7 @@ using RocketAspire.TestSupport.AppHosts;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>What the user of the built AppHost sees, and with which exit code it ends.</summary>
-public sealed class ConsoleTests
+public sealed class ConsoleTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData(
@@ -113,31 +113,29 @@ public sealed class ConsoleTests
     [Fact]
     public async Task A_node_that_cannot_start_ends_it_with_the_nodes_name_and_the_cause()
     {
-        using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(Path.Combine(folder.Path, "broker-a"));
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "broker-a", "store"), "not a folder", TestContext.Current.CancellationToken);
-        var (code, output, _) = await AppHostProcess.RunAsync("--topology", "single", "--port-offset", "auto", "--data-path", folder.Path);
+        Directory.CreateDirectory(Path.Combine(Folder.Path, "broker-a"));
+        await File.WriteAllTextAsync(Path.Combine(Folder.Path, "broker-a", "store"), "not a folder", TestContext.Current.CancellationToken);
+        var (code, output, _) = await AppHostProcess.RunAsync("--topology", "single", "--port-offset", "auto", "--data-path", Folder.Path);
         Assert.Equal(1, code);
         Assert.Contains("broker-a failed: Exited (code 1) before the cluster was ready: broker: ", output, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", output, StringComparison.Ordinal);
-        Assert.Empty(Signals.ProcessesWith(folder.Path));
+        Assert.Empty(Signals.ProcessesWith(Folder.Path));
     }
 
     [Fact]
     public async Task A_data_path_keeps_messages_between_runs_and_refuses_a_second_AppHost()
     {
-        using var folder = new TemporaryFolder();
         for (var run = 1; run <= 2; run++)
         {
-            await using var host = AppHostProcess.StartNodes("--data-path", folder.Path);
+            await using var host = AppHostProcess.StartNodes("--data-path", Folder.Path);
             await host.ReadyAsync();
-            Assert.Contains($"store: {folder.Path} (kept)", host.Output, StringComparison.Ordinal);
+            Assert.Contains($"store: {Folder.Path} (kept)", host.Output, StringComparison.Ordinal);
             if (run == 1) await RoundTrip.SendToEachMasterAsync(host.NameServers, "kept", TestContext.Current.CancellationToken);
             else Assert.Equal(["kept", "kept"], await RoundTrip.ReadAllAsync(host.NameServers, TestContext.Current.CancellationToken));
-            if (run == 1) await ASecondAppHostIsRefusedAndChangesNothingAsync(folder);
+            if (run == 1) await ASecondAppHostIsRefusedAndChangesNothingAsync(Folder);
             Assert.Equal(0, await host.InterruptAsync());
         }
-        Assert.True(Directory.Exists(Path.Combine(folder.Path, "broker-a", "store", "commitlog")));
+        Assert.True(Directory.Exists(Path.Combine(Folder.Path, "broker-a", "store", "commitlog")));
     }
 
     private static async Task ASecondAppHostIsRefusedAndChangesNothingAsync(TemporaryFolder folder)

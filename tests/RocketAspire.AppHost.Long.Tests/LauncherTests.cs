@@ -6,18 +6,14 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>The process that Aspire's control plane takes for a node, under each shell that this machine has.</summary>
-public sealed class LauncherTests : IDisposable
+public sealed class LauncherTests : TemporaryFolderCase
 {
     /// <summary>A node takes a second for its end.</summary>
     private const string Node = "trap 'sleep 1; echo orderly; exit 143' TERM; echo up; while :; do sleep 1 & wait $!; done";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
-    private readonly TemporaryFolder _folder = new();
-
     public static TheoryData<string> Shells => ["dash", "bash", "busybox"];
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Shells))]
@@ -67,12 +63,12 @@ public sealed class LauncherTests : IDisposable
         var program = $"/bin/{shell}";
         Assert.SkipUnless(File.Exists(program), $"this machine has no {program}");
         // The launcher and Apache's scripts call sh.
-        var sh = Path.Combine(_folder.Path, "sh");
+        var sh = Path.Combine(Folder.Path, "sh");
         File.CreateSymbolicLink(sh, program);
-        Launcher.Write(_folder.Path);
-        File.WriteAllText(_folder["node"], node);
-        var start = new ProcessStartInfo(sh, [Launcher.PathIn(_folder.Path), $"{seconds}", _folder["home"], _folder["node"]]);
-        start.Environment["PATH"] = _folder.Path + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
+        Launcher.Write(Folder.Path);
+        File.WriteAllText(Folder["node"], node);
+        var start = new ProcessStartInfo(sh, [Launcher.PathIn(Folder.Path), $"{seconds}", Folder["home"], Folder["node"]]);
+        start.Environment["PATH"] = Folder.Path + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
         return new(start);
     }
 }

@@ -6,25 +6,21 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Long.Tests;
 
 /// <summary>Clusters that ask for accounts, or speak TLS only: the AppHost's own probes get in, or tell why they don't.</summary>
-public sealed class ProtectedClusterTests : IDisposable
+public sealed class ProtectedClusterTests : TemporaryFolderCase
 {
     private const string TlsMode = "tls.server.mode";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
     private static readonly AclCredentials Tools = new("the-tools", "a secret of the tools");
 
-    private readonly TemporaryFolder _home = new();
-
-    private string ToolsFile => _home[Path.Combine("conf", "tools.yml")];
-
-    public void Dispose() => _home.Dispose();
+    private string ToolsFile => Folder[Path.Combine("conf", "tools.yml")];
 
     [Fact]
     public async Task Brokers_that_ask_for_accounts_become_healthy_by_that_of_the_tools()
     {
         var ct = Limited(Limit);
         WriteAccounts(Tools);
-        await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", _home.Path));
+        await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", Folder.Path));
         await using var app = await StartAsync(builder, ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
     }
@@ -34,7 +30,7 @@ public sealed class ProtectedClusterTests : IDisposable
     {
         var ct = Limited(Limit);
         WriteAccounts(Tools with { SecretKey = "another secret" });
-        await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", _home.Path));
+        await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", Folder.Path));
         await using var app = await StartAsync(builder, ct);
         await ReportedAsync(app, $"Check signature failed for accessKey=the-tools (the AppHost asks with the account in {ToolsFile})", ct);
         // The slave signs with the same account, and its log says what its master answers.
@@ -96,7 +92,7 @@ public sealed class ProtectedClusterTests : IDisposable
     /// <summary>The brokers' files, with the tools' account as they know it, and the tools' own.</summary>
     private void WriteAccounts(AclCredentials own)
     {
-        var conf = Directory.CreateDirectory(_home["conf"]).FullName;
+        var conf = Directory.CreateDirectory(Folder["conf"]).FullName;
         File.WriteAllText(
             Path.Combine(conf, "plain_acl.yml"),
             $"accounts:\n  - accessKey: {Tools.AccessKey}\n    secretKey: {Tools.SecretKey}\n    admin: true\n"

@@ -4,13 +4,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-public sealed class RestrictedMachineTests : IDisposable
+public sealed class RestrictedMachineTests : TemporaryFolderCase
 {
     private static readonly string AppHost = Checkout.Program("RocketAspire.AppHost");
-
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_cluster_starts_without_a_request_to_the_HTTP_proxy()
@@ -27,7 +23,7 @@ public sealed class RestrictedMachineTests : IDisposable
 
         // With --doctor, the AppHost ends after it has examined its cluster.
         var (_, output) = await Programs.RunAsync(
-            _folder.Path, environment, AppHost, "--topology", "single", "--port-offset", "auto", "--proxy", "false", "--doctor");
+            Folder.Path, environment, AppHost, "--topology", "single", "--port-offset", "auto", "--proxy", "false", "--doctor");
 
         Assert.Contains("rocketmq is ready in ", output, StringComparison.Ordinal);
         Assert.False(proxy.Pending());
@@ -40,8 +36,8 @@ public sealed class RestrictedMachineTests : IDisposable
 
         // Publishing builds the same model, and leaves no processes when it runs out of files.
         var (_, output) = await Programs.RunAsync(
-            _folder.Path, null, "sh", "-c", "ulimit -n 256 && ulimit -c 0 && exec \"$@\"", "sh",
-            AppHost, "--publish", "compose", "--output-path", _folder["out"]);
+            Folder.Path, null, "sh", "-c", "ulimit -n 256 && ulimit -c 0 && exec \"$@\"", "sh",
+            AppHost, "--publish", "compose", "--output-path", Folder["out"]);
 
         Assert.StartsWith("warning: the limit of open files is 256", output, StringComparison.Ordinal);
     }

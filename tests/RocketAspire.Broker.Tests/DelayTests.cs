@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
@@ -82,7 +83,7 @@ public sealed class DelayTests
     [InlineData("s", null)]
     [InlineData("1.5s", null)]
     [InlineData("-1s", null)]
-    public void Levels_are_read_from_their_setting(string text, long[]? expected) => Assert.Equal(expected, DelayLevels.Parse(text));
+    public void Levels_are_read_from_their_setting(string text, long[]? expected) => Assert.Equal(expected, DelayLevelText.Parse(text));
 
     [Fact]
     public async Task The_brokers_own_timer_delivers_a_delayed_message_to_its_topic_and_queue()

@@ -7,18 +7,17 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>Clients of other makers leave out fields that Apache's headers call required and that its brokers can do without.</summary>
-public sealed class ForeignClientTests
+public sealed class ForeignClientTests : BrokerTest
 {
     [Fact]
     public async Task A_client_that_leaves_without_its_id_gives_its_queues_back()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.HeartbeatAsync(broker.Client, "c1", "consumers", new SubscriptionData { Topic = "orders", SubVersion = 1 });
+        await Broker.HeartbeatAsync(Broker.Client, "c1", "consumers", new SubscriptionData { Topic = "orders", SubVersion = 1 });
 
-        var response = await broker.InvokeAsync(RequestCode.UnregisterClient, new ExtFields { { "consumerGroup", "consumers" } });
+        var response = await Broker.InvokeAsync(RequestCode.UnregisterClient, new ExtFields { { "consumerGroup", "consumers" } });
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        var members = await broker.InvokeAsync(
+        var members = await Broker.InvokeAsync(
             RequestCode.GetConsumerListByGroup,
             new ConsumerGroupRequestHeader("consumers").ToExtFields()
         );
@@ -28,22 +27,20 @@ public sealed class ForeignClientTests
     [Fact]
     public async Task A_commit_that_names_no_message_id_counts()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var end = TestProducer.EndOf(await TestProducer.SendHalfAsync(broker, "a"), MessageSysFlag.TransactionCommit).ToExtFields();
+        var end = TestProducer.EndOf(await TestProducer.SendHalfAsync(Broker, "a"), MessageSysFlag.TransactionCommit).ToExtFields();
         var fields = new ExtFields();
         foreach (var name in (string[])["producerGroup", "tranStateTableOffset", "commitLogOffset", "commitOrRollback"])
             fields.Add(name, end[name]);
 
-        var response = await broker.InvokeAsync(RequestCode.EndTransaction, fields);
+        var response = await Broker.InvokeAsync(RequestCode.EndTransaction, fields);
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
+        Assert.Equal("a", TestBroker.Text(Assert.Single(await Broker.PulledAsync("orders"))));
     }
 
     [Fact]
     public async Task A_topic_needs_no_template_to_be_created()
     {
-        await using var broker = await TestBroker.StartAsync();
         var fields = new ExtFields
         {
             { "topic", "orders" },
@@ -53,32 +50,30 @@ public sealed class ForeignClientTests
             { "topicFilterType", "SINGLE_TAG" },
         };
 
-        var response = await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, fields);
+        var response = await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, fields);
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        Assert.Equal(2, broker.Node.Tables.Topics.Find("orders")!.ReadQueueNums);
+        Assert.Equal(2, Broker.Node.Tables.Topics.Find("orders")!.ReadQueueNums);
     }
 
     [Fact]
     public async Task A_message_of_the_first_version_needs_neither_group_nor_template()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders");
+        await Broker.CreateTopicAsync("orders");
         var fields = new ExtFields { { "topic", "orders" }, { "queueId", 0 }, { "sysFlag", 0 }, { "bornTimestamp", 1 }, { "flag", 0 } };
 
-        var response = await broker.InvokeAsync(RequestCode.SendMessage, fields, "x"u8.ToArray());
+        var response = await Broker.InvokeAsync(RequestCode.SendMessage, fields, "x"u8.ToArray());
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        Assert.Equal("x", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
+        Assert.Equal("x", TestBroker.Text(Assert.Single(await Broker.PulledAsync("orders"))));
     }
 
     [Fact]
     public async Task A_pop_that_names_no_waiting_time_is_answered_at_once()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders");
-        await broker.SentAsync("orders", "x");
-        await broker.PutGroupAsync(new() { GroupName = "consumers" });
+        await Broker.CreateTopicAsync("orders");
+        await Broker.SentAsync("orders", "x");
+        await Broker.PutGroupAsync(new() { GroupName = "consumers" });
         var fields = new ExtFields
         {
             { "consumerGroup", "consumers" },
@@ -88,7 +83,7 @@ public sealed class ForeignClientTests
             { "invisibleTime", 60_000 },
         };
 
-        var response = await broker.InvokeAsync(RequestCode.PopMessage, fields);
+        var response = await Broker.InvokeAsync(RequestCode.PopMessage, fields);
 
         Assert.Equal(0, response.Code);
         Assert.Equal("x", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));

@@ -6,7 +6,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class OffsetTests
+public sealed class OffsetTests : BrokerTest
 {
     private static ExtFields Query(string group = "consumers", string topic = "orders", int queueId = 0) =>
         new QueryConsumerOffsetRequestHeader(group, topic, queueId).ToExtFields();
@@ -14,12 +14,11 @@ public sealed class OffsetTests
     [Fact]
     public async Task A_committed_offset_is_answered()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders");
-        await broker.CreateGroupAsync("consumers");
+        await Broker.CreateTopicAsync("orders");
+        await Broker.CreateGroupAsync("consumers");
         var update = new UpdateConsumerOffsetRequestHeader("consumers", "orders", 3, 42).ToExtFields();
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, update)).Code);
-        var response = await broker.InvokeAsync(RequestCode.QueryConsumerOffset, Query(queueId: 3));
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.UpdateConsumerOffset, update)).Code);
+        var response = await Broker.InvokeAsync(RequestCode.QueryConsumerOffset, Query(queueId: 3));
         Assert.Equal((0, "42"), (response.Code, response.ExtFields["offset"]));
     }
 
@@ -38,11 +37,10 @@ public sealed class OffsetTests
     [Fact]
     public async Task Who_asks_whether_a_group_has_progress_is_told_that_it_has_none()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("orders", "x");
+        await Broker.SentAsync("orders", "x");
         var query = Query();
         query.Add("setZeroIfNotFound", false);
-        Assert.Equal(ResponseCode.QueryNotFound, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, query)).Code);
+        Assert.Equal(ResponseCode.QueryNotFound, (await Broker.InvokeAsync(RequestCode.QueryConsumerOffset, query)).Code);
     }
 
     [Theory]
@@ -50,38 +48,35 @@ public sealed class OffsetTests
     [InlineData(-1, 0)]
     public async Task Impossible_offsets_are_refused(int queueId, long offset)
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders");
-        await broker.CreateGroupAsync("consumers");
+        await Broker.CreateTopicAsync("orders");
+        await Broker.CreateGroupAsync("consumers");
         var update = new UpdateConsumerOffsetRequestHeader("consumers", "orders", queueId, offset).ToExtFields();
-        Assert.Equal(ResponseCode.SystemError, (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, update)).Code);
+        Assert.Equal(ResponseCode.SystemError, (await Broker.InvokeAsync(RequestCode.UpdateConsumerOffset, update)).Code);
     }
 
     [Fact]
     public async Task Bounds_and_times_of_a_queue_are_answered()
     {
-        await using var broker = await TestBroker.StartAsync();
-        for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}");
-        var records = await broker.PulledAsync("orders");
+        for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", $"m{i}");
+        var records = await Broker.PulledAsync("orders");
         var queue = new TopicQueueRequestHeader("orders", 0).ToExtFields();
-        Assert.Equal("3", (await broker.InvokeAsync(RequestCode.GetMaxOffset, queue)).ExtFields["offset"]);
-        Assert.Equal("0", (await broker.InvokeAsync(RequestCode.GetMinOffset, queue)).ExtFields["offset"]);
+        Assert.Equal("3", (await Broker.InvokeAsync(RequestCode.GetMaxOffset, queue)).ExtFields["offset"]);
+        Assert.Equal("0", (await Broker.InvokeAsync(RequestCode.GetMinOffset, queue)).ExtFields["offset"]);
         Assert.Equal(
             records[0].StoreTimestamp.ToString(),
-            (await broker.InvokeAsync(RequestCode.GetEarliestMsgStoretime, queue)).ExtFields["timestamp"]
+            (await Broker.InvokeAsync(RequestCode.GetEarliestMsgStoretime, queue)).ExtFields["timestamp"]
         );
         var search = new SearchOffsetRequestHeader("orders", 0, records[0].StoreTimestamp).ToExtFields();
-        var found = (await broker.InvokeAsync(RequestCode.SearchOffsetByTimestamp, search)).ExtFields.GetInt64("offset", -1);
+        var found = (await Broker.InvokeAsync(RequestCode.SearchOffsetByTimestamp, search)).ExtFields.GetInt64("offset", -1);
         Assert.Equal(0, found);
         var unknown = new TopicQueueRequestHeader("unknown", 0).ToExtFields();
-        Assert.Equal("0", (await broker.InvokeAsync(RequestCode.GetMaxOffset, unknown)).ExtFields["offset"]);
-        Assert.Equal("-1", (await broker.InvokeAsync(RequestCode.GetEarliestMsgStoretime, unknown)).ExtFields["timestamp"]);
+        Assert.Equal("0", (await Broker.InvokeAsync(RequestCode.GetMaxOffset, unknown)).ExtFields["offset"]);
+        Assert.Equal("-1", (await Broker.InvokeAsync(RequestCode.GetEarliestMsgStoretime, unknown)).ExtFields["timestamp"]);
     }
 
     [Fact]
     public async Task A_request_without_its_fields_is_told_which_one_is_missing()
     {
-        await using var broker = await TestBroker.StartAsync();
         int[] codes =
         [
             RequestCode.GetMaxOffset, RequestCode.GetMinOffset, RequestCode.GetEarliestMsgStoretime,
@@ -94,7 +89,7 @@ public sealed class OffsetTests
 
         foreach (var code in codes)
         {
-            var response = await broker.InvokeAsync(code);
+            var response = await Broker.InvokeAsync(code);
             Assert.Equal(ResponseCode.SystemError, response.Code);
             Assert.Matches("^header field \\w+ is missing$", response.Remark);
         }
@@ -103,7 +98,6 @@ public sealed class OffsetTests
     [Fact]
     public async Task A_body_that_is_no_json_is_answered_and_the_connection_lives()
     {
-        await using var broker = await TestBroker.StartAsync();
         int[] codes =
         [
             RequestCode.HeartBeat, RequestCode.LockBatchMq, RequestCode.UnlockBatchMq, RequestCode.CheckClientConfig,
@@ -113,25 +107,24 @@ public sealed class OffsetTests
 
         foreach (var code in codes)
         {
-            var response = await broker.InvokeAsync(code, null, "{\"a\":"u8.ToArray());
+            var response = await Broker.InvokeAsync(code, null, "{\"a\":"u8.ToArray());
             Assert.Equal(ResponseCode.SystemError, response.Code);
             Assert.Contains("not JSON", response.Remark, StringComparison.Ordinal);
-            await broker.SentAsync("orders", "x");
+            await Broker.SentAsync("orders", "x");
         }
     }
 
     [Fact]
     public async Task A_message_is_viewed_by_its_id()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var sent = await broker.SentAsync("orders", "look");
+        var sent = await Broker.SentAsync("orders", "look");
         Assert.True(MessageId.TryParse(sent.MsgId, out var host, out var offset));
-        Assert.Equal(broker.Node.Endpoint, host);
-        var response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
+        Assert.Equal(Broker.Node.Endpoint, host);
+        var response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
         Assert.Equal(0, response.Code);
         Assert.Equal("look", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));
 
-        response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
+        response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
         Assert.Equal(ResponseCode.SystemError, response.Code);
     }
 }

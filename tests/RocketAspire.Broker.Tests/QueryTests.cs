@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class QueryTests
+public sealed class QueryTests : BrokerTest
 {
     private static QueryMessageRequestHeader Query(string key) =>
         new()
@@ -20,25 +20,23 @@ public sealed class QueryTests
     [Fact]
     public async Task A_message_is_found_by_each_of_its_keys()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k1 k2"), ("UNIQ_KEY", "u1")));
-        await broker.SentAsync("orders", "b", queueId: 1, properties: TestBroker.Properties(("KEYS", "k2"), ("UNIQ_KEY", "u2")));
-        await broker.SentAsync("others", "c", properties: TestBroker.Properties(("KEYS", "k2")));
-        Assert.Equal(["a"], await FoundAsync(broker, Query("k1")));
-        Assert.Equal(["a", "b"], await FoundAsync(broker, Query("k2")));
-        Assert.Equal(["b"], await FoundAsync(broker, Query("u2") with { IsUniqueKey = true, MaxNum = 0 }));
-        Assert.Equal(["c"], await FoundAsync(broker, Query("k2") with { Topic = "others" }));
+        await Broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k1 k2"), ("UNIQ_KEY", "u1")));
+        await Broker.SentAsync("orders", "b", queueId: 1, properties: TestBroker.Properties(("KEYS", "k2"), ("UNIQ_KEY", "u2")));
+        await Broker.SentAsync("others", "c", properties: TestBroker.Properties(("KEYS", "k2")));
+        Assert.Equal(["a"], await FoundAsync(Broker, Query("k1")));
+        Assert.Equal(["a", "b"], await FoundAsync(Broker, Query("k2")));
+        Assert.Equal(["b"], await FoundAsync(Broker, Query("u2") with { IsUniqueKey = true, MaxNum = 0 }));
+        Assert.Equal(["c"], await FoundAsync(Broker, Query("k2") with { Topic = "others" }));
     }
 
     /// <summary>The index holds hashes of topic and key, and these are equal.</summary>
     [Fact]
     public async Task Another_topics_key_of_the_same_hash_is_not_found()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("AaTopic", "mine", properties: TestBroker.Properties(("KEYS", "BB")));
-        for (var i = 0; i < 70; i++) await broker.SentAsync("BBTopic", "foreign", properties: TestBroker.Properties(("KEYS", "Aa")));
-        Assert.Equal(["mine"], await FoundAsync(broker, Query("BB") with { Topic = "AaTopic" }));
-        Assert.Equal(64, (await FoundAsync(broker, Query("Aa") with { Topic = "BBTopic" })).Count());
+        await Broker.SentAsync("AaTopic", "mine", properties: TestBroker.Properties(("KEYS", "BB")));
+        for (var i = 0; i < 70; i++) await Broker.SentAsync("BBTopic", "foreign", properties: TestBroker.Properties(("KEYS", "Aa")));
+        Assert.Equal(["mine"], await FoundAsync(Broker, Query("BB") with { Topic = "AaTopic" }));
+        Assert.Equal(64, (await FoundAsync(Broker, Query("Aa") with { Topic = "BBTopic" })).Count());
     }
 
     [Fact]
@@ -61,10 +59,9 @@ public sealed class QueryTests
     [Fact]
     public async Task Times_outside_find_nothing()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
-        var stored = Assert.Single(await broker.PulledAsync("orders")).StoreTimestamp;
-        Assert.Equal(["a"], await FoundAsync(broker, Query("k") with { BeginTimestamp = stored, EndTimestamp = stored }));
+        await Broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
+        var stored = Assert.Single(await Broker.PulledAsync("orders")).StoreTimestamp;
+        Assert.Equal(["a"], await FoundAsync(Broker, Query("k") with { BeginTimestamp = stored, EndTimestamp = stored }));
         foreach (
             var header in new[]
             {
@@ -80,7 +77,7 @@ public sealed class QueryTests
             }
         )
         {
-            var response = await AskAsync(broker, header);
+            var response = await AskAsync(Broker, header);
             Assert.Equal(
                 (ResponseCode.QueryNotFound, "can not find message, maybe time range not correct", "0"),
                 (response.Code, response.Remark, response.ExtFields["indexLastUpdatePhyoffset"])
@@ -91,12 +88,11 @@ public sealed class QueryTests
     [Fact]
     public async Task A_message_is_viewed_as_the_log_holds_it()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var sent = await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
+        var sent = await Broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
         Assert.True(MessageId.TryParse(sent.MsgId, out _, out var offset));
-        var response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
+        var response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
         Assert.Equal("a", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));
-        response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
+        response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
         Assert.Equal((ResponseCode.SystemError, $"can not find message by the offset, {offset + 1}"), (response.Code, response.Remark));
     }
 
@@ -132,14 +128,13 @@ public sealed class QueryTests
     [Fact]
     public async Task Queue_entries_that_are_not_there_are_told_of()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var response = await broker.InvokeAsync(
+        var response = await Broker.InvokeAsync(
             RequestCode.QueryConsumeQueue,
             new QueryConsumeQueueRequestHeader("orders", 0, 0, 1, null).ToExtFields()
         );
         Assert.Equal((ResponseCode.SystemError, "0@orders is not exist!"), (response.Code, response.Remark));
-        await broker.SentAsync("orders", "a");
-        response = await broker.InvokeAsync(
+        await Broker.SentAsync("orders", "a");
+        response = await Broker.InvokeAsync(
             RequestCode.QueryConsumeQueue,
             new QueryConsumeQueueRequestHeader("orders", 0, 1, 1, null).ToExtFields()
         );
@@ -153,12 +148,11 @@ public sealed class QueryTests
     [Fact]
     public async Task A_time_is_found_by_the_boundary_that_is_asked_for()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var start = broker.NowMs;
+        var start = Broker.NowMs;
         foreach (var at in new[] { 100, 100, 200, 300 })
         {
-            await broker.AdvanceAsync(ms: start + at - broker.NowMs);
-            await broker.SentAsync("orders", $"{at}");
+            await Broker.AdvanceAsync(ms: start + at - Broker.NowMs);
+            await Broker.SentAsync("orders", $"{at}");
         }
 
         (int Ms, string? Boundary, long Expected)[] searches =
@@ -169,7 +163,7 @@ public sealed class QueryTests
 
         foreach (var (ms, boundary, expected) in searches)
         {
-            var response = await broker.InvokeAsync(
+            var response = await Broker.InvokeAsync(
                 RequestCode.SearchOffsetByTimestamp,
                 new SearchOffsetRequestHeader("orders", 0, start + ms, boundary).ToExtFields()
             );

@@ -6,22 +6,21 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class SendTests
+public sealed class SendTests : BrokerTest
 {
     [Fact]
     public async Task A_sent_message_is_pulled_back_as_it_was()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var sent = await broker.SentAsync("orders", "hello", queueId: 2, properties: TestBroker.Properties(("TAGS", "a"), ("KEYS", "k1")));
+        var sent = await Broker.SentAsync("orders", "hello", queueId: 2, properties: TestBroker.Properties(("TAGS", "a"), ("KEYS", "k1")));
         Assert.Equal((2, 0L), (sent.QueueId, sent.QueueOffset));
 
-        var record = Assert.Single(await broker.PulledAsync("orders", queueId: 2));
+        var record = Assert.Single(await Broker.PulledAsync("orders", queueId: 2));
         Assert.Equal("hello", TestBroker.Text(record));
         Assert.Equal("a", MessageProperties.Get(record.Properties.Span, "TAGS"));
         Assert.Equal("k1", MessageProperties.Get(record.Properties.Span, "KEYS"));
         Assert.Equal("DefaultCluster", MessageProperties.Get(record.Properties.Span, "CLUSTER"));
         Assert.Equal(1_700_000_000_000, record.BornTimestamp);
-        Assert.Equal(broker.Node.Endpoint, record.StoreHost);
+        Assert.Equal(Broker.Node.Endpoint, record.StoreHost);
         Assert.Equal(sent.MsgId, MessageId.Create(record.StoreHost, record.PhysicalOffset));
     }
 
@@ -48,18 +47,16 @@ public sealed class SendTests
     [Fact]
     public async Task Long_and_short_header_names_do_the_same()
     {
-        await using var broker = await TestBroker.StartAsync();
         var header = TestBroker.Header("orders");
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.SendMessage, header.ToExtFields(), "one"u8.ToArray())).Code);
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.SendMessageV2, header.ToExtFieldsV2(), "two"u8.ToArray())).Code);
-        Assert.Equal(["one", "two"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.SendMessage, header.ToExtFields(), "one"u8.ToArray())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.SendMessageV2, header.ToExtFieldsV2(), "two"u8.ToArray())).Code);
+        Assert.Equal(["one", "two"], (await Broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
     public async Task An_answer_names_region_and_trace_switch()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var response = await broker.SendAsync("orders", "x");
+        var response = await Broker.SendAsync("orders", "x");
         Assert.Equal("DefaultRegion", response.ExtFields["MSG_REGION"]);
         Assert.Equal("true", response.ExtFields["TRACE_ON"]);
     }
@@ -67,11 +64,10 @@ public sealed class SendTests
     [Fact]
     public async Task An_answer_gives_the_unique_key_as_transaction_id_because_Javas_transaction_producer_returns_it()
     {
-        await using var broker = await TestBroker.StartAsync();
         Assert.Equal(
             "7F01",
             (
-                await broker.SendAsync(TestBroker.Header("orders", 0, TestBroker.Properties(("UNIQ_KEY", "7F01"))), "x"u8.ToArray())
+                await Broker.SendAsync(TestBroker.Header("orders", 0, TestBroker.Properties(("UNIQ_KEY", "7F01"))), "x"u8.ToArray())
             ).ExtFields["transactionId"]
         );
     }
@@ -79,7 +75,6 @@ public sealed class SendTests
     [Fact]
     public async Task A_batch_is_stored_message_by_message_with_one_id_each()
     {
-        await using var broker = await TestBroker.StartAsync();
         BatchMessage[] batch =
         [
             .. Enumerable
@@ -90,10 +85,10 @@ public sealed class SendTests
                     Encoding.UTF8.GetBytes(TestBroker.Properties(("TAGS", $"t{i}")))
                 )),
         ];
-        var response = await broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, BatchMessageCodec.Encode(batch));
+        var response = await Broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, BatchMessageCodec.Encode(batch));
         Assert.Equal(0, response.Code);
 
-        var records = await broker.PulledAsync("orders");
+        var records = await Broker.PulledAsync("orders");
         Assert.Equal(["m0", "m1", "m2"], records.Select(TestBroker.Text));
         Assert.Equal(records.Select(r => MessageId.Create(r.StoreHost, r.PhysicalOffset)), response.ExtFields["msgId"]!.Split(','));
     }
@@ -103,9 +98,8 @@ public sealed class SendTests
     [InlineData("orders", true)]
     public async Task A_batch_to_a_retry_topic_or_with_a_delay_is_illegal(string topic, bool delayed)
     {
-        await using var broker = await TestBroker.StartAsync();
         var properties = delayed ? Encoding.UTF8.GetBytes(TestBroker.Properties(("DELAY", "1"))) : [];
-        var response = await broker.SendAsync(
+        var response = await Broker.SendAsync(
             TestBroker.Header(topic) with
             {
                 Batch = true,
@@ -118,24 +112,21 @@ public sealed class SendTests
     [Fact]
     public async Task A_batch_that_is_no_batch_is_illegal_and_the_connection_lives()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var response = await broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, [1, 2, 3]);
+        var response = await Broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, [1, 2, 3]);
         Assert.Equal(ResponseCode.MessageIllegal, response.Code);
-        await broker.SentAsync("orders", "still here");
+        await Broker.SentAsync("orders", "still here");
     }
 
     [Fact]
     public async Task An_open_queue_is_picked_by_the_broker()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var response = await broker.SendAsync("orders", "x", queueId: -1);
+        var response = await Broker.SendAsync("orders", "x", queueId: -1);
         Assert.InRange(int.Parse(response.ExtFields["queueId"]!), 0, 3);
     }
 
     [Fact]
     public async Task Topics_that_may_not_be_sent_to_are_refused()
     {
-        await using var broker = await TestBroker.StartAsync();
         (string Topic, int Code)[] refusals =
         [
             ("with space", ResponseCode.InvalidParameter), ("", ResponseCode.InvalidParameter),
@@ -144,23 +135,21 @@ public sealed class SendTests
             ("RMQ_SYS_ROCKETASPIRE_META", ResponseCode.NoPermission),
         ];
 
-        foreach (var (topic, code) in refusals) Assert.Equal(code, (await broker.SendAsync(topic, "x")).Code);
+        foreach (var (topic, code) in refusals) Assert.Equal(code, (await Broker.SendAsync(topic, "x")).Code);
     }
 
     [Fact]
     public async Task A_topic_longer_than_127_characters_is_refused()
     {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(ResponseCode.InvalidParameter, (await broker.SendAsync(new string('t', 128), "x")).Code);
-        await broker.SentAsync(new string('t', 127), "x");
+        Assert.Equal(ResponseCode.InvalidParameter, (await Broker.SendAsync(new string('t', 128), "x")).Code);
+        await Broker.SentAsync(new string('t', 127), "x");
     }
 
     [Fact]
     public async Task A_queue_beyond_the_topic_is_refused()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders", queues: 2);
-        var response = await broker.SendAsync("orders", "x", queueId: 2);
+        await Broker.CreateTopicAsync("orders", queues: 2);
+        var response = await Broker.SendAsync("orders", "x", queueId: 2);
         Assert.Equal(ResponseCode.InvalidParameter, response.Code);
         Assert.Contains("queueId[2] is illegal", response.Remark, StringComparison.Ordinal);
     }
@@ -180,15 +169,14 @@ public sealed class SendTests
     [Fact]
     public async Task A_missing_or_malformed_field_is_named_and_the_connection_lives()
     {
-        await using var broker = await TestBroker.StartAsync();
         var fields = TestBroker.Header("orders").ToExtFieldsV2();
         fields["e"] = "none";
-        var response = await broker.InvokeAsync(RequestCode.SendMessageV2, fields, [1]);
+        var response = await Broker.InvokeAsync(RequestCode.SendMessageV2, fields, [1]);
         Assert.Equal((ResponseCode.SystemError, "header field e is not a number in range: none"), (response.Code, response.Remark));
 
-        response = await broker.InvokeAsync(RequestCode.SendMessage, new ExtFields { { "producerGroup", "p" } }, [1]);
+        response = await Broker.InvokeAsync(RequestCode.SendMessage, new ExtFields { { "producerGroup", "p" } }, [1]);
         Assert.Equal((ResponseCode.SystemError, "header field topic is missing"), (response.Code, response.Remark));
-        await broker.SentAsync("orders", "x");
+        await Broker.SentAsync("orders", "x");
     }
 
     [Fact]
@@ -205,9 +193,8 @@ public sealed class SendTests
     [InlineData(16, 8)]
     public async Task An_auto_created_topic_has_the_smaller_of_both_queue_counts(int asked, int got)
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SendAsync(TestBroker.Header("orders") with { DefaultTopicQueueNums = asked }, [1]);
-        var topic = broker.Node.Tables.Topics.Find("orders")!;
+        await Broker.SendAsync(TestBroker.Header("orders") with { DefaultTopicQueueNums = asked }, [1]);
+        var topic = Broker.Node.Tables.Topics.Find("orders")!;
         Assert.Equal((got, got, 6), (topic.ReadQueueNums, topic.WriteQueueNums, topic.Perm));
     }
 
@@ -230,24 +217,22 @@ public sealed class SendTests
     [Fact]
     public async Task A_send_to_a_retry_topic_after_too_many_tries_goes_to_the_dead_letters()
     {
-        await using var broker = await TestBroker.StartAsync();
         // The number of the try to come: what failed 16 times may still be tried a 16th time after its first.
         var header = TestBroker.Header("%RETRY%consumers") with { ReconsumeTimes = 16, MaxReconsumeTimes = 16 };
-        Assert.Equal(0, (await broker.SendAsync(header, "last"u8.ToArray())).Code);
-        Assert.Equal("last", TestBroker.Text(Assert.Single(await broker.PulledAsync("%RETRY%consumers"))));
-        Assert.Equal(0, (await broker.SendAsync(header with { ReconsumeTimes = 17 }, "dead"u8.ToArray())).Code);
-        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
+        Assert.Equal(0, (await Broker.SendAsync(header, "last"u8.ToArray())).Code);
+        Assert.Equal("last", TestBroker.Text(Assert.Single(await Broker.PulledAsync("%RETRY%consumers"))));
+        Assert.Equal(0, (await Broker.SendAsync(header with { ReconsumeTimes = 17 }, "dead"u8.ToArray())).Code);
+        Assert.Equal("dead", TestBroker.Text(Assert.Single(await Broker.PulledAsync("%DLQ%consumers"))));
     }
 
     /// <summary>An orderly consumer sends such a message itself, when it has given it up; its count is that of the tries made.</summary>
     [Fact]
     public async Task What_an_orderly_group_gives_up_goes_to_the_dead_letters()
     {
-        await using var broker = await TestBroker.StartAsync();
         var locks = new LockBatchBody("consumers", "c1", [new("orders", "broker-a", 0)]);
-        await broker.InvokeAsync(RequestCode.LockBatchMq, null, locks.Encode());
+        await Broker.InvokeAsync(RequestCode.LockBatchMq, null, locks.Encode());
         var header = TestBroker.Header("%RETRY%consumers") with { ReconsumeTimes = 16, MaxReconsumeTimes = 16 };
-        Assert.Equal(0, (await broker.SendAsync(header, "dead"u8.ToArray())).Code);
-        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
+        Assert.Equal(0, (await Broker.SendAsync(header, "dead"u8.ToArray())).Code);
+        Assert.Equal("dead", TestBroker.Text(Assert.Single(await Broker.PulledAsync("%DLQ%consumers"))));
     }
 }

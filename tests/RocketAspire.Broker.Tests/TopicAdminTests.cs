@@ -7,43 +7,40 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class TopicAdminTests
+public sealed class TopicAdminTests : BrokerTest
 {
     [Fact]
     public async Task A_created_topic_is_read_back_changed_and_deleted()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders", queues: 3);
-        Assert.Equal(3, (await ReadAsync(broker, "orders"))!.ReadQueueNums);
-        await broker.CreateTopicAsync("orders", queues: 5, perm: 4);
-        var changed = (await ReadAsync(broker, "orders"))!;
+        await Broker.CreateTopicAsync("orders", queues: 3);
+        Assert.Equal(3, (await ReadAsync(Broker, "orders"))!.ReadQueueNums);
+        await Broker.CreateTopicAsync("orders", queues: 5, perm: 4);
+        var changed = (await ReadAsync(Broker, "orders"))!;
         Assert.Equal((5, 4), (changed.WriteQueueNums, changed.Perm));
-        await broker.CommittedAsync("consumers", "orders", 0, 9);
+        await Broker.CommittedAsync("consumers", "orders", 0, 9);
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
-        Assert.Null(await ReadAsync(broker, "orders"));
-        Assert.Equal(-1, broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.Null(await ReadAsync(Broker, "orders"));
+        Assert.Equal(-1, Broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
     }
 
     [Fact]
     public async Task A_topic_that_was_deleted_and_comes_again_begins_empty()
     {
-        await using var broker = await TestBroker.StartAsync();
-        for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"old {i}");
-        Assert.Equal(3, broker.Store.QueueBounds("orders", 0).Max);
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
-        Assert.DoesNotContain(broker.Store.Queues, static queue => queue.Topic == "orders");
+        for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", $"old {i}");
+        Assert.Equal(3, Broker.Store.QueueBounds("orders", 0).Max);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.DoesNotContain(Broker.Store.Queues, static queue => queue.Topic == "orders");
 
-        await broker.SentAsync("orders", "new");
-        Assert.Equal(1, broker.Store.QueueBounds("orders", 0).Max);
-        var pulled = Assert.Single(await broker.PulledAsync("orders"));
+        await Broker.SentAsync("orders", "new");
+        Assert.Equal(1, Broker.Store.QueueBounds("orders", 0).Max);
+        var pulled = Assert.Single(await Broker.PulledAsync("orders"));
         Assert.Equal((0, "new"), (pulled.QueueOffset, System.Text.Encoding.UTF8.GetString(pulled.Body.Span)));
     }
 
     [Fact]
     public async Task System_topics_and_impossible_names_are_neither_created_nor_deleted()
     {
-        await using var broker = await TestBroker.StartAsync();
         string[] topics =
         [
             "TBW102", "SCHEDULE_TOPIC_XXXX", "DefaultCluster", "broker-a", "rmq_sys_thing", "RMQ_SYS_ROCKETASPIRE_META",
@@ -53,10 +50,10 @@ public sealed class TopicAdminTests
         foreach (var topic in topics)
         {
             var create = new CreateTopicRequestHeader { Topic = topic }.ToExtFields();
-            Assert.Equal(ResponseCode.InvalidParameter, (await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
+            Assert.Equal(ResponseCode.InvalidParameter, (await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
             Assert.Equal(
                 ResponseCode.InvalidParameter,
-                (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields())).Code
+                (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields())).Code
             );
         }
     }
@@ -66,38 +63,34 @@ public sealed class TopicAdminTests
     [InlineData(1_000_000)]
     public async Task A_topic_with_an_impossible_number_of_queues_is_refused(int queues)
     {
-        await using var broker = await TestBroker.StartAsync();
         var create = new CreateTopicRequestHeader { Topic = "orders", ReadQueueNums = queues, WriteQueueNums = queues }.ToExtFields();
-        Assert.Equal(ResponseCode.SystemError, (await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
+        Assert.Equal(ResponseCode.SystemError, (await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
     }
 
     [Fact]
     public async Task The_probe_topic_is_there_from_the_start_and_asking_for_it_is_no_error()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("RocketAspireProbe", queues: 1);
-        await broker.SentAsync("RocketAspireProbe", "ping");
+        await Broker.CreateTopicAsync("RocketAspireProbe", queues: 1);
+        await Broker.SentAsync("RocketAspireProbe", "ping");
     }
 
     [Fact]
     public async Task Attributes_are_set_changed_and_taken_away()
     {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal((0, null), await AttributesAsync(broker, "+message.type=FIFO,+reserve.time=5"));
+        Assert.Equal((0, null), await AttributesAsync(Broker, "+message.type=FIFO,+reserve.time=5"));
         Assert.Equal("message.type=FIFO reserve.time=5", await ShownAsync());
         // What isn't named stays; queues and permissions alone don't touch them.
-        Assert.Equal((0, null), await AttributesAsync(broker, "+message.type=NORMAL,-reserve.time"));
-        await broker.CreateTopicAsync("orders", queues: 3);
+        Assert.Equal((0, null), await AttributesAsync(Broker, "+message.type=NORMAL,-reserve.time"));
+        await Broker.CreateTopicAsync("orders", queues: 3);
         Assert.Equal("message.type=NORMAL", await ShownAsync());
         async Task<string> ShownAsync() =>
-            string.Join(' ', (await ReadAsync(broker, "orders"))!.Attributes!.Select(static pair => $"{pair.Key}={pair.Value}"));
+            string.Join(' ', (await ReadAsync(Broker, "orders"))!.Attributes!.Select(static pair => $"{pair.Key}={pair.Value}"));
     }
 
     /// <summary>The words are AttributeParser's and AttributeUtil's of 5.3.1; newer releases know more kinds.</summary>
     [Fact]
     public async Task Wrong_attributes_are_refused_with_Apaches_words()
     {
-        await using var broker = await TestBroker.StartAsync();
         (string Attributes, string Remark)[] refusals =
         [
             ("message.type=FIFO", "add/alter attribute format is wrong: message.type"),
@@ -111,23 +104,22 @@ public sealed class TopicAdminTests
 
         foreach (var (attributes, remark) in refusals)
         {
-            Assert.Equal((ResponseCode.SystemError, remark), await AttributesAsync(broker, attributes));
-            Assert.Null(broker.Node.Tables.Topics.Find("orders"));
+            Assert.Equal((ResponseCode.SystemError, remark), await AttributesAsync(Broker, attributes));
+            Assert.Null(Broker.Node.Tables.Topics.Find("orders"));
         }
     }
 
     [Fact]
     public async Task An_attribute_that_never_changes_is_kept()
     {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal((0, null), await AttributesAsync(broker, "+queue.type=SimpleCQ"));
+        Assert.Equal((0, null), await AttributesAsync(Broker, "+queue.type=SimpleCQ"));
         Assert.Equal(
             (ResponseCode.SystemError, "attempt to update an unchangeable attribute. key: queue.type"),
-            await AttributesAsync(broker, "+queue.type=SimpleCQ")
+            await AttributesAsync(Broker, "+queue.type=SimpleCQ")
         );
         Assert.Equal(
             (ResponseCode.SystemError, "attempt to delete a nonexistent key: message.type"),
-            await AttributesAsync(broker, "-message.type")
+            await AttributesAsync(Broker, "-message.type")
         );
     }
 
@@ -144,30 +136,27 @@ public sealed class TopicAdminTests
     [Fact]
     public async Task Name_servers_mark_topics_as_ordered_and_never_unmark_them()
     {
-        await using var broker = await TestBroker.StartAsync();
-        broker.Node.Tables.Topics.Put(new TopicConfig { TopicName = "own", Order = true });
-        await broker.CreateTopicAsync("listed");
+        Broker.Node.Tables.Topics.Put(new TopicConfig { TopicName = "own", Order = true });
+        await Broker.CreateTopicAsync("listed");
 
-        broker.Node.Tables.Topics.ApplyOrderTopics(new KvTable(new Dictionary<string, string> { ["listed"] = "broker-a:4" }));
+        Broker.Node.Tables.Topics.ApplyOrderTopics(new KvTable(new Dictionary<string, string> { ["listed"] = "broker-a:4" }));
 
-        Assert.Equal((true, true), (broker.Node.Tables.Topics.Find("own")!.Order, broker.Node.Tables.Topics.Find("listed")!.Order));
+        Assert.Equal((true, true), (Broker.Node.Tables.Topics.Find("own")!.Order, Broker.Node.Tables.Topics.Find("listed")!.Order));
     }
 
     [Fact]
     public async Task Several_topics_are_created_all_or_none()
     {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(0, (await ListAsync(broker, "a1", "a2")).Code);
-        Assert.NotNull(broker.Node.Tables.Topics.Find("a2"));
-        Assert.Equal(ResponseCode.InvalidParameter, (await ListAsync(broker, "a3", "TBW102")).Code);
-        Assert.Null(broker.Node.Tables.Topics.Find("a3"));
+        Assert.Equal(0, (await ListAsync(Broker, "a1", "a2")).Code);
+        Assert.NotNull(Broker.Node.Tables.Topics.Find("a2"));
+        Assert.Equal(ResponseCode.InvalidParameter, (await ListAsync(Broker, "a3", "TBW102")).Code);
+        Assert.Null(Broker.Node.Tables.Topics.Find("a3"));
     }
 
     [Fact]
     public async Task The_whole_table_has_Apaches_start_topics_and_a_version_that_counts()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var before = await TableAsync(broker);
+        var before = await TableAsync(Broker);
         Assert.Equal(
             [
                 "BenchmarkTest",
@@ -192,14 +181,13 @@ public sealed class TopicAdminTests
                 before.TopicConfigTable["DefaultCluster"].ReadQueueNums
             )
         );
-        await broker.CreateTopicAsync("orders");
-        Assert.Equal(before.DataVersion.Counter + 1, (await TableAsync(broker)).DataVersion.Counter);
+        await Broker.CreateTopicAsync("orders");
+        Assert.Equal(before.DataVersion.Counter + 1, (await TableAsync(Broker)).DataVersion.Counter);
     }
 
     [Fact]
     public async Task A_group_is_created_read_listed_and_deleted_with_its_progress()
     {
-        await using var broker = await TestBroker.StartAsync();
         var config = new SubscriptionGroupConfig
         {
             GroupName = "consumers",
@@ -207,37 +195,36 @@ public sealed class TopicAdminTests
             RetryQueueNums = 2,
             ConsumeBroadcastEnable = false,
         };
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, config.Encode())).Code);
-        var read = await broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, config.Encode())).Code);
+        var read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
         Assert.Equal(config, SubscriptionGroupConfig.Decode(read.Body.Span));
-        var all = SubscriptionGroupAndVersion.Decode((await broker.InvokeAsync(RequestCode.GetAllSubscriptiongroupConfig)).Body.Span);
+        var all = SubscriptionGroupAndVersion.Decode((await Broker.InvokeAsync(RequestCode.GetAllSubscriptiongroupConfig)).Body.Span);
         Assert.Equal(config, all.Groups["consumers"]);
         Assert.Contains("TOOLS_CONSUMER", all.Groups.Keys);
 
-        await broker.CommittedAsync("consumers", "orders", 0, 9);
+        await Broker.CommittedAsync("consumers", "orders", 0, 9);
         Assert.Equal(
             0,
             (
-                await broker.InvokeAsync(
+                await Broker.InvokeAsync(
                     RequestCode.DeleteSubscriptiongroup,
                     new DeleteSubscriptionGroupRequestHeader("consumers", true).ToExtFields()
                 )
             ).Code
         );
-        read = await broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
+        read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
         Assert.Equal(ResponseCode.SubscriptionGroupNotExist, read.Code);
-        Assert.Equal(-1, broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
+        Assert.Equal(-1, Broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
     }
 
     [Fact]
     public async Task Statistics_of_topics_and_groups_count_messages()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders", queues: 2);
-        for (var i = 0; i < 3; i++) await broker.SentAsync("orders", "x", queueId: 1);
-        var records = await broker.PulledAsync("orders", queueId: 1);
+        await Broker.CreateTopicAsync("orders", queues: 2);
+        for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", "x", queueId: 1);
+        var records = await Broker.PulledAsync("orders", queueId: 1);
         var stats = TopicStatsTable.Decode(
-            (await broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("orders").ToExtFields())).Body.Span
+            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("orders").ToExtFields())).Body.Span
         );
         Assert.Equal(
             [
@@ -248,46 +235,44 @@ public sealed class TopicAdminTests
         );
         Assert.Equal(
             ResponseCode.TopicNotExist,
-            (await broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("none").ToExtFields())).Code
+            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("none").ToExtFields())).Code
         );
 
-        await broker.CommittedAsync("consumers", "orders", 1, 2);
+        await Broker.CommittedAsync("consumers", "orders", 1, 2);
         var fields = new GetConsumeStatsRequestHeader("consumers", null).ToExtFields();
-        var answer = await broker.InvokeAsync(RequestCode.GetConsumeStats, fields);
+        var answer = await Broker.InvokeAsync(RequestCode.GetConsumeStats, fields);
         var consumed = ConsumeStats.Decode(answer.Body.Span).Queues.ToDictionary();
         Assert.Equal(new ConsumeOffset(3, 2, records[1].StoreTimestamp), consumed[new("orders", "broker-a", 1)]);
         // 5.x asks for several topics at once, also for those that the group has left.
-        await broker.CreateTopicAsync("others", queues: 1);
-        await broker.HeartbeatAsync(broker.Client, "c1", "consumers", new SubscriptionData { Topic = "others", SubVersion = 1 });
+        await Broker.CreateTopicAsync("others", queues: 1);
+        await Broker.HeartbeatAsync(Broker.Client, "c1", "consumers", new SubscriptionData { Topic = "others", SubVersion = 1 });
         fields.Add("topicList", "orders;others");
-        answer = await broker.InvokeAsync(RequestCode.GetConsumeStats, fields);
+        answer = await Broker.InvokeAsync(RequestCode.GetConsumeStats, fields);
         Assert.Equal(["orders", "orders", "others"], ConsumeStats.Decode(answer.Body.Span).Queues.Select(static queue => queue.Key.Topic));
     }
 
     [Fact]
     public async Task Maps_with_objects_as_keys_come_as_fastjson_writes_them_unless_asked_otherwise()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.CreateTopicAsync("orders", queues: 1);
+        await Broker.CreateTopicAsync("orders", queues: 1);
         var fields = new TopicRequestHeader("orders").ToExtFields();
-        var bare = System.Text.Encoding.UTF8.GetString((await broker.InvokeAsync(RequestCode.GetTopicStatsInfo, fields)).Body.Span);
+        var bare = System.Text.Encoding.UTF8.GetString((await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, fields)).Body.Span);
         Assert.StartsWith(
             "{\"offsetTable\":{{\"brokerName\":\"broker-a\",\"queueId\":0,\"topic\":\"orders\"}:{",
             bare,
             StringComparison.Ordinal
         );
         fields.Add("acceptStandardJsonOnly", true);
-        using var standard = System.Text.Json.JsonDocument.Parse((await broker.InvokeAsync(RequestCode.GetTopicStatsInfo, fields)).Body);
+        using var standard = System.Text.Json.JsonDocument.Parse((await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, fields)).Body);
         Assert.Single(standard.RootElement.GetProperty("offsetTable").EnumerateObject());
     }
 
     [Fact]
     public async Task The_runtime_info_has_what_clusterList_reads()
     {
-        await using var broker = await TestBroker.StartAsync();
-        await broker.SentAsync("orders", "x");
-        await broker.PulledAsync("orders");
-        var info = KvTable.Decode((await broker.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
+        await Broker.SentAsync("orders", "x");
+        await Broker.PulledAsync("orders");
+        var info = KvTable.Decode((await Broker.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
         string[] read =
         [
             "brokerVersionDesc",
@@ -371,19 +356,18 @@ public sealed class TopicAdminTests
     [Fact]
     public async Task Several_groups_are_created_at_once_or_none_is()
     {
-        await using var broker = await TestBroker.StartAsync();
         var good = """{"groupConfigList":[{"groupName":"a","retryMaxTimes":3},{"groupName":"b","consumeEnable":false}]}""";
         Assert.Equal(0, (await PutAsync(good)).Code);
-        Assert.Equal((3, false), (broker.Node.Tables.Groups.Peek("a")!.RetryMaxTimes, broker.Node.Tables.Groups.Peek("b")!.ConsumeEnable));
+        Assert.Equal((3, false), (Broker.Node.Tables.Groups.Peek("a")!.RetryMaxTimes, Broker.Node.Tables.Groups.Peek("b")!.ConsumeEnable));
         Assert.Equal(
             ResponseCode.SystemError,
             (await PutAsync("""{"groupConfigList":[{"groupName":"c"},{"groupName":"no blanks"}]}""")).Code
         );
         Assert.Equal(ResponseCode.SystemError, (await PutAsync("nonsense")).Code);
-        Assert.Null(broker.Node.Tables.Groups.Peek("c"));
+        Assert.Null(Broker.Node.Tables.Groups.Peek("c"));
 
         Task<RemotingCommand> PutAsync(string body) =>
-            broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroupList, null, System.Text.Encoding.UTF8.GetBytes(body));
+            Broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroupList, null, System.Text.Encoding.UTF8.GetBytes(body));
     }
 
     private static async Task<TopicConfig?> ReadAsync(TestBroker broker, string topic)

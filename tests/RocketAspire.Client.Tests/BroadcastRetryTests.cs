@@ -2,13 +2,12 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class BroadcastRetryTests
+public sealed class BroadcastRetryTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_message_whose_handler_throws_comes_again_while_the_queue_continues()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BroadcastAsync(cluster, messages: 2);
+        var options = await BroadcastAsync(Cluster, messages: 2);
         var received = new Received();
 
         await using var consumer = await RocketMQConsumer.StartAsync(options with { Concurrency = 1 }, (message, _) =>
@@ -24,9 +23,8 @@ public sealed class BroadcastRetryTests
     [InlineData(true, 2, 3)]
     public async Task A_message_is_dropped_with_a_warning_when_its_retries_are_used_up(bool isOrderly, int? limit, int expected)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
         using var logs = new CollectedLogs();
-        var options = await BroadcastAsync(cluster, messages: 1);
+        var options = await BroadcastAsync(Cluster, messages: 1);
         options = options with { Orderly = isOrderly, MaxReconsumeTimes = limit, LoggerFactory = logs };
         var calls = 0;
 
@@ -45,8 +43,7 @@ public sealed class BroadcastRetryTests
     public async Task A_message_that_keeps_failing_holds_up_no_later_one()
     {
         const int Later = 2500; // More than PrefetchSpan.
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BroadcastAsync(cluster, messages: 1 + Later);
+        var options = await BroadcastAsync(Cluster, messages: 1 + Later);
         var received = new Received();
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
@@ -59,9 +56,8 @@ public sealed class BroadcastRetryTests
     [Fact]
     public async Task A_member_of_an_ordered_group_drops_a_message_after_the_limit_of_the_group()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BroadcastAsync(cluster, messages: 2);
-        await cluster.Admin.Groups.CreateOrUpdateAsync(
+        var options = await BroadcastAsync(Cluster, messages: 2);
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(
             new() { GroupName = options.Group, ConsumeMessageOrderly = true, RetryMaxTimes = 2 }, cancellationToken: Ct);
         var received = new Received();
 

@@ -113,8 +113,7 @@ public sealed class CombinedSendTests
             }
         ),
             (RequestCode.HeartBeat, static request => request.CreateResponse(ResponseCode.Success)));
-        var names = await cluster.ServeAsync(
-            (RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: Route(broker))));
+        var names = await cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = broker })));
         var options = new RocketMQProducerOptions
         {
             NameServers = names,
@@ -136,10 +135,4 @@ public sealed class CombinedSendTests
     {
         for (var i = 0; i < 8; i++) await producer.SendAsync(new RocketMQMessage(topic, "first"u8.ToArray()), Ct);
     }
-
-    private static byte[] Route(string broker) => new TopicRouteData
-    {
-        QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 4, WriteQueueNums = 4, Perm = 6 }],
-        BrokerDatas = [new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = broker } }],
-    }.Encode(quoteKeys: false);
 }

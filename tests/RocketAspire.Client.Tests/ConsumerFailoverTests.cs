@@ -70,44 +70,26 @@ public sealed class ConsumerFailoverTests
         );
 
         var info = ConsumerRunningInfo.Decode(
-            (await AskAsync(RequestCode.GetConsumerRunningInfo, new GetConsumerRunningInfoRequestHeader(options.Group, id).ToExtFields()))
-                .Body
-                .Span
-        );
+            await AskAsync(RequestCode.GetConsumerRunningInfo, new GetConsumerRunningInfoRequestHeader(options.Group, id).ToExtFields()));
         Assert.Equal("CONSUME_PASSIVELY", info.Properties["PROP_CONSUME_TYPE"]);
         Assert.Contains(info.Queues, pair => pair.Key.Topic == topic);
         Assert.Contains(info.Subscriptions, subscription => subscription.Topic == topic);
 
-        var status = ConsumerStatusBody.Decode(
-            (
-                await AskAsync(
-                    RequestCode.InvokeBrokerToGetConsumerStatus,
-                    new GetConsumerStatusRequestHeader(topic, options.Group, null).ToExtFields()
-                )
-            )
-                .Body
-                .Span
-        );
+        var status = ConsumerStatusBody.Decode(await AskAsync(
+            RequestCode.InvokeBrokerToGetConsumerStatus, new GetConsumerStatusRequestHeader(topic, options.Group, null).ToExtFields()));
         Assert.Equal(2, Assert.Single(status.Clients, client => client.Key == id).Value.Single().Value);
 
-        var direct = ConsumeMessageDirectlyResult.Decode(
-            (
-                await AskAsync(
-                    RequestCode.ConsumeMessageDirectly,
-                    new ConsumeMessageDirectlyRequestHeader(options.Group, id, first.OffsetMessageId, null).ToExtFields()
-                )
-            )
-                .Body
-                .Span
-        );
+        var direct = ConsumeMessageDirectlyResult.Decode(await AskAsync(
+            RequestCode.ConsumeMessageDirectly,
+            new ConsumeMessageDirectlyRequestHeader(options.Group, id, first.OffsetMessageId, null).ToExtFields()));
         Assert.Equal(("CR_SUCCESS", 3), (direct.ConsumeResult, received.Count));
 
         await AskAsync(RequestCode.InvokeBrokerToResetOffset, new ResetOffsetRequestHeader(topic, options.Group, 0, true).ToExtFields());
         await received.HasAsync(5);
         Assert.Equal(["a", "a", "a", "b", "b"], received.Texts.Order());
 
-        async Task<RemotingCommand> AskAsync(int code, ExtFields fields) =>
-            await cluster.Connection.DemandAsync(cluster.Address(), RemotingCommand.CreateRequest(code, fields), Ct);
+        async Task<byte[]> AskAsync(int code, ExtFields fields) =>
+            (await cluster.Connection.DemandAsync(cluster.Address(), RemotingCommand.CreateRequest(code, fields), Ct)).Body.ToArray();
     }
 
     [Fact]

@@ -2,18 +2,17 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class ConsumerLimitsTests
+public sealed class ConsumerLimitsTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_slow_handler_never_gets_more_buffered_than_the_limit()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await FillAsync(cluster, topic, queues: 1, messages: 300, bytes: 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await FillAsync(Cluster, topic, queues: 1, messages: 300, bytes: 1);
         using var gate = new SemaphoreSlim(0);
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { PrefetchCount = 20, PullBatchSize = 10, Concurrency = 1 },
+            Cluster.Consumer(topic) with { PrefetchCount = 20, PullBatchSize = 10, Concurrency = 1 },
             async (message, token) =>
             {
                 await gate.WaitAsync(token);
@@ -37,13 +36,12 @@ public sealed class ConsumerLimitsTests
     [Fact]
     public async Task All_queues_together_have_a_limit_and_none_starves()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 8);
-        await FillAsync(cluster, topic, queues: 8, messages: 15, bytes: 10_000);
+        var topic = await Cluster.TopicAsync(queues: 8);
+        await FillAsync(Cluster, topic, queues: 8, messages: 15, bytes: 10_000);
         var gate = new TaskCompletionSource();
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { TotalPrefetchBytes = 200_000, PullBatchSize = 5, Concurrency = 2 },
+            Cluster.Consumer(topic) with { TotalPrefetchBytes = 200_000, PullBatchSize = 5, Concurrency = 2 },
             async (message, token) =>
             {
                 await gate.Task.WaitAsync(token);
@@ -64,13 +62,12 @@ public sealed class ConsumerLimitsTests
     [Fact]
     public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var received = new Received();
         var never = new TaskCompletionSource();
         var stuck = 0;
-        var options = cluster.Consumer(topic) with
+        var options = Cluster.Consumer(topic) with
         {
             ConsumeTimeout = TimeSpan.FromMilliseconds(500),
             StopGrace = TimeSpan.FromMilliseconds(300),
@@ -91,7 +88,7 @@ public sealed class ConsumerLimitsTests
         // It comes again, twice, and the queue's progress goes past it.
         await received.HasAsync(21);
         await consumer.DisposeAsync().AsTask().SoonAsync();
-        Assert.Equal(21, await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
+        Assert.Equal(21, await Cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
         never.SetResult();
     }
 

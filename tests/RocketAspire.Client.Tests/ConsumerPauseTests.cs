@@ -2,19 +2,18 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class ConsumerPauseTests
+public sealed class ConsumerPauseTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_paused_topic_also_keeps_its_retries_and_others_continue()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (orders, news) = (await cluster.TopicAsync(queues: 1), await cluster.TopicAsync(queues: 1));
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var (orders, news) = (await Cluster.TopicAsync(queues: 1), await Cluster.TopicAsync(queues: 1));
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var received = new Received();
         var isDown = true;
         RocketMQConsumer? self = null;
         await using var consumer = self = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(orders) with { Subscriptions = [orders, news] },
+            Cluster.Consumer(orders) with { Subscriptions = [orders, news] },
             (message, _) =>
             {
                 received.Add(message);
@@ -47,15 +46,14 @@ public sealed class ConsumerPauseTests
     [Fact]
     public async Task A_single_queue_can_be_paused_before_it_is_assigned()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = $"Later-{Guid.NewGuid():N}";
         var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(topic), received.HandleAsync, Ct);
         var queue = new MessageQueue(topic, "broker-a", 1);
         consumer.PauseQueues(queue);
         // With the route of a topic that its first message creates, the producer would start its turn anew and fill the queues unevenly.
-        await cluster.TopicAsync(topic: topic);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        await Cluster.TopicAsync(topic: topic);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         for (var i = 0; i < 8; i++) await producer.SendAsync(Message(topic, i), Ct);
 
         await received.HasAsync(6);

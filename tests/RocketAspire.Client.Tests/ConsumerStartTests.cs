@@ -105,17 +105,7 @@ public sealed class ConsumerStartTests
         var e = await Assert.ThrowsAsync<RocketMQTopicNotFoundException>(() => producer.SendAsync(Message(topic, "early"), Ct).AsTask());
         Assert.Contains(topic, e.Message);
         Assert.StartsWith("create the topic", e.Advice);
-        await cluster.Admin.CreateTopicAsync(
-            cluster.Address(),
-            new TopicConfig
-            {
-                TopicName = topic,
-                ReadQueueNums = 1,
-                WriteQueueNums = 1,
-                Perm = PermName.ReadWrite,
-            },
-            Ct
-        );
+        await cluster.TopicAsync(queues: 1, topic);
         await Eventually.TrueAsync("the topic to be sent to", async () =>
         {
             try

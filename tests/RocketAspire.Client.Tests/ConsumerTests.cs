@@ -3,15 +3,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class ConsumerTests
+public sealed class ConsumerTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task In_order_a_failure_holds_up_its_queue_only()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 2);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { Orderly = true, SuspendTime = TimeSpan.FromMilliseconds(100) };
+        var topic = await Cluster.TopicAsync(queues: 2);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
+        var options = Cluster.Consumer(topic) with { Orderly = true, SuspendTime = TimeSpan.FromMilliseconds(100) };
         foreach (var i in Enumerable.Range(0, 10))
         {
             await producer.SendAsync(Message(topic, i), new(topic, "broker-a", 0), Ct);
@@ -40,10 +39,9 @@ public sealed class ConsumerTests
     [Fact]
     public async Task Order_holds_while_members_come_and_go()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 4);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var options = cluster.Consumer(topic) with { Orderly = true };
+        var topic = await Cluster.TopicAsync(queues: 4);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
+        var options = Cluster.Consumer(topic) with { Orderly = true };
         var received = new Received();
         var running = new ConcurrentDictionary<int, int>();
         var together = 0;
@@ -80,9 +78,8 @@ public sealed class ConsumerTests
     [Fact]
     public async Task A_wrong_filter_fails_the_start_with_advice()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        var wrong = cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Sql(topic, "n >")] };
+        var topic = await Cluster.TopicAsync();
+        var wrong = Cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Sql(topic, "n >")] };
         var e = await Assert.ThrowsAsync<RocketMQResponseException>(
             () => RocketMQConsumer.StartAsync(wrong, new Received().HandleAsync, Ct).AsTask());
         Assert.Equal(ResponseCode.SubscriptionParseFailed, e.Code);
@@ -94,12 +91,11 @@ public sealed class ConsumerTests
     [InlineData(true)]
     public async Task A_broadcasting_consumer_logs_the_dead_letter_that_it_drops(bool isOrderly)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var sent = await producer.SendAsync(Message(topic, 1), Ct);
         using var logs = new CollectedLogs();
-        var options = cluster.Consumer(topic, "all") with { MessageModel = MessageModel.Broadcasting, Orderly = isOrderly };
+        var options = Cluster.Consumer(topic, "all") with { MessageModel = MessageModel.Broadcasting, Orderly = isOrderly };
 
         await using var consumer = await RocketMQConsumer.StartAsync(
             options with { LoggerFactory = logs }, static (_, _) => new(ConsumeResult.DeadLetter), Ct);

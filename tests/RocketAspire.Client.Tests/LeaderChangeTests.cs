@@ -17,31 +17,7 @@ public sealed class LeaderChangeTests
         var follower = await cluster.ServeAsync((RequestCode.PullMessage, request => Count(ref sentAway, SentAway(request))));
         var next = await cluster.ServeAsync((RequestCode.PullMessage, _ => Count(ref reached, null)));
         var nodes = new Dictionary<long, string> { [0] = leader, [1] = follower };
-        var nameServer = await cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(
-                    0,
-                    body: new TopicRouteData
-                    {
-                        QueueDatas =
-                        [
-                            new()
-                            {
-                                BrokerName = "broker-a",
-                                ReadQueueNums = 1,
-                                WriteQueueNums = 1,
-                                Perm = 6,
-                            },
-                        ],
-                        BrokerDatas =
-                        [
-                            new()
-                            {
-                                Cluster = "c",
-                                BrokerName = "broker-a",
-                                BrokerAddrs = new(Volatile.Read(ref nodes)),
-                            },
-                        ],
-                    }.Encode(quoteKeys: false)
-                )));
+        var nameServer = await cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, ("broker-a", Volatile.Read(ref nodes))));
         var options = new RocketMQConsumerOptions
         {
             NameServers = nameServer,

@@ -3,7 +3,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class LitePullTests
+public sealed class LitePullTests : OnEmbeddedCluster
 {
     private static RocketMQLitePullOptions Options(EmbeddedCluster cluster, string? topic, string group) => new()
     {
@@ -38,26 +38,24 @@ public sealed class LitePullTests
     [Fact]
     public async Task Messages_come_as_a_sequence_and_the_next_start_goes_on_behind_them()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await SendAsync(cluster, topic, 0, 10);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await SendAsync(Cluster, topic, 0, 10);
 
-        await using (var consumer = await RocketMQLitePullConsumer.StartAsync(Options(cluster, topic, "lite"), Ct))
+        await using (var consumer = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "lite"), Ct))
             Assert.Equal(Enumerable.Range(0, 6).Select(static i => $"{i}"), await TakeAsync(consumer, 6));
 
         // It left while it had 5: that was not done.
-        Assert.Equal(5, await cluster.ProgressAsync("lite", new(topic, "broker-a", 0)));
-        await using var again = await RocketMQLitePullConsumer.StartAsync(Options(cluster, topic, "lite"), Ct);
+        Assert.Equal(5, await Cluster.ProgressAsync("lite", new(topic, "broker-a", 0)));
+        await using var again = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "lite"), Ct);
         Assert.Equal(["5", "6", "7", "8", "9"], await TakeAsync(again, 5));
     }
 
     [Fact]
     public async Task A_cancelled_reader_leaves_the_backlog_to_the_next_one()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await SendAsync(cluster, topic, 0, 4);
-        await using var consumer = await RocketMQLitePullConsumer.StartAsync(Options(cluster, topic, "lite"), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await SendAsync(Cluster, topic, 0, 4);
+        await using var consumer = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "lite"), Ct);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         List<string> read = [];
 
@@ -77,9 +75,8 @@ public sealed class LitePullTests
     [Fact]
     public async Task Disposing_ends_a_reader_that_waits()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        var consumer = await RocketMQLitePullConsumer.StartAsync(Options(cluster, topic, "ends"), Ct);
+        var topic = await Cluster.TopicAsync();
+        var consumer = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "ends"), Ct);
         var reading = TakeAsync(consumer, 1);
         await Eventually.TrueAsync("its queues", () => consumer.Assignment.Count == 4);
 

@@ -3,16 +3,15 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Clients that bear one id.</summary>
-public sealed class MemberConflictTests
+public sealed class MemberConflictTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task Two_clients_with_one_instance_name_are_reported_as_an_error()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         using var logs = new CollectedLogs();
         var often = TimeSpan.FromMilliseconds(200);
-        var options = cluster.Consumer(topic) with { InstanceName = "worker", LoggerFactory = logs, RebalanceInterval = often };
+        var options = Cluster.Consumer(topic) with { InstanceName = "worker", LoggerFactory = logs, RebalanceInterval = often };
         await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
         await Eventually.TrueAsync("queues", () => first.Assignment.Count > 1);
         Assert.False(logs.Contains("its own InstanceName"));
@@ -26,10 +25,9 @@ public sealed class MemberConflictTests
     [Fact]
     public async Task Members_that_pop_with_different_subscriptions_are_warned()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         using var logs = new CollectedLogs();
-        var options = cluster.Consumer(topic) with { LoggerFactory = logs, Pop = true };
+        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, Pop = true };
         await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
 
         var other = options with { Subscriptions = [TopicSubscription.Tags(topic, "b")] };
@@ -41,10 +39,9 @@ public sealed class MemberConflictTests
     [Fact]
     public async Task A_member_with_queues_is_warned_of_the_retries_that_pops_have_left()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         using var logs = new CollectedLogs();
-        var options = cluster.Consumer(topic) with { LoggerFactory = logs, PersistInterval = TimeSpan.FromMilliseconds(20) };
+        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, PersistInterval = TimeSpan.FromMilliseconds(20) };
         await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
         await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         var receiving = new RocketMQReceiverOptions
@@ -75,10 +72,9 @@ public sealed class MemberConflictTests
     [Fact]
     public async Task A_group_without_retry_queues_is_warned_that_its_failed_messages_are_discarded()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         using var logs = new CollectedLogs();
-        var options = cluster.Consumer(topic) with { LoggerFactory = logs, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
+        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
         await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
         await new RocketMQAdmin(producer.Client.Connection).Groups
             .CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
@@ -92,11 +88,10 @@ public sealed class MemberConflictTests
     [Fact]
     public async Task Members_that_subscribe_differently_are_told_in_the_logs_of_both()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         using var firstLog = new CollectedLogs();
         using var secondLog = new CollectedLogs();
-        var options = cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "b", "a")], LoggerFactory = firstLog };
+        var options = Cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "b", "a")], LoggerFactory = firstLog };
         await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
         var same = options with { Subscriptions = [TopicSubscription.Tags(topic, "a", "b")] };
         await using var agreeing = await RocketMQConsumer.StartAsync(same, static (_, _) => new(ConsumeResult.Success), Ct);

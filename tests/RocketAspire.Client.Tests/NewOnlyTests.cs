@@ -146,12 +146,7 @@ public sealed class NewOnlyTests
         var broker = await cluster.ServeAsync(
             (RequestCode.QueryConsumerOffset, Zero),
             (RequestCode.GetAllConsumerOffset, request => request.CreateResponse(ResponseCode.Success, body: table)));
-        var route = new TopicRouteData
-        {
-            QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.ReadWrite }],
-            BrokerDatas = [new() { BrokerName = "broker-a", BrokerAddrs = new() { [0] = broker } }],
-        }.Encode(quoteKeys: true);
-        var names = await cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route)));
+        var names = await cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, ("broker-a", new() { [0] = broker })));
         await using var client = new RocketMQClient(new() { NameServers = [names] });
         await client.Routes.GetAsync("T", Ct);
 

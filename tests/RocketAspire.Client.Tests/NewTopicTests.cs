@@ -225,11 +225,7 @@ public sealed class NewTopicTests
     private static RemotingCommand Stored(RemotingCommand request, ref int count)
     {
         Interlocked.Increment(ref count);
-        var answer = request.CreateResponse(0);
-        answer.ExtFields["msgId"] = "7F00000100002A9F0000000000000000";
-        answer.ExtFields["queueId"] = "0";
-        answer.ExtFields["queueOffset"] = "0";
-        return answer;
+        return request.Stored();
     }
 
     private static BrokerData Master(string name, string address) =>

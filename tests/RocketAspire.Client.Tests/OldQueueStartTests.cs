@@ -1,6 +1,4 @@
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
 
@@ -22,7 +20,7 @@ public sealed class OldQueueStartTests
     public async Task A_group_with_progress_at_another_broker_starts_at_the_time_of_that_progress(int progress, params string[] expected)
     {
         await using var cluster = await StartAgedAsync();
-        await CommitAsync(cluster["broker-a"], progress);
+        cluster["broker-a"].Content.SetProgress(Group, 0, progress);
 
         await using var consumer = await JoinAsync(cluster);
 
@@ -37,7 +35,7 @@ public sealed class OldQueueStartTests
     {
         await using var cluster = await StartAgedAsync();
         var (own, other) = (cluster["broker-a"].Content, cluster["broker-b"].Content);
-        await CommitAsync(cluster["broker-a"], 3);
+        cluster["broker-a"].Content.SetProgress(Group, 0, 3);
         own.NowMs = TestClock.Now.ToUnixTimeMilliseconds();
         own.Store(0, "0");
         foreach (var broker in new[] { own, other }) broker.Join(Group, "~later");
@@ -52,7 +50,7 @@ public sealed class OldQueueStartTests
     public async Task A_member_that_started_without_a_route_finds_the_progress_of_its_group_later()
     {
         await using var cluster = await StartAgedAsync();
-        await CommitAsync(cluster["broker-a"], 3);
+        cluster["broker-a"].Content.SetProgress(Group, 0, 3);
         cluster.Hidden["broker-a"] = cluster.Hidden["broker-b"] = true;
         await using var consumer = await JoinAsync(cluster);
 
@@ -100,8 +98,8 @@ public sealed class OldQueueStartTests
     {
         await using var cluster = await StartAgedAsync();
         var broker = cluster["broker-b"];
-        await CommitAsync(cluster["broker-a"], 3);
-        await CommitAsync(broker, 5);
+        cluster["broker-a"].Content.SetProgress(Group, 0, 3);
+        broker.Content.SetProgress(Group, 0, 5);
         await using var consumer = await JoinAsync(cluster);
 
         for (var end = 6; end < 16; end++)
@@ -138,11 +136,5 @@ public sealed class OldQueueStartTests
         }
 
         broker.Content.Change(0, static queue => queue.Begin = 1);
-    }
-
-    private static async Task CommitAsync(ScriptedBroker broker, long offset)
-    {
-        var fields = new UpdateConsumerOffsetRequestHeader(Group, Topic, 0, offset).ToExtFields();
-        await broker.Content.AnswerAsync(RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, fields), Ct);
     }
 }

@@ -1,6 +1,5 @@
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
@@ -20,7 +19,7 @@ public sealed class ProbeTests
         const int Queues = 16;
         await using var cluster = await StartAsync(nameServers: 1, Queues, "broker-a");
         var (broker, open) = (cluster["broker-a"], new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        for (var queue = 0; queue < Queues; queue++) await StoreReadAsync(broker, queue);
+        for (var queue = 0; queue < Queues; queue++) StoreRead(broker, queue);
         broker.Script = async (_, request, work) =>
         {
             if (IsProbe(request)) await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
@@ -59,7 +58,7 @@ public sealed class ProbeTests
     {
         await using var cluster = await StartAsync(nameServers: 1, queues: 1, "broker-a");
         var (broker, failures, answered) = (cluster["broker-a"], 0, 0);
-        await StoreReadAsync(broker, 0);
+        StoreRead(broker, 0);
         broker.Script = (_, request, work) =>
         {
             var fails = isDamaged ? IsProbe(request)
@@ -78,10 +77,9 @@ public sealed class ProbeTests
         request.Code == RequestCode.PullMessage && request.ExtFields["maxMsgNums"] == "1";
 
     /// <summary>Stores a message that the group has read, and one that it hasn't.</summary>
-    private static async Task StoreReadAsync(ScriptedBroker broker, int queue)
+    private static void StoreRead(ScriptedBroker broker, int queue)
     {
         broker.Content.Store(queue, "read", "new");
-        var fields = new UpdateConsumerOffsetRequestHeader(Group, Topic, queue, 1).ToExtFields();
-        await broker.Content.AnswerAsync(RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, fields), Ct);
+        broker.Content.SetProgress(Group, queue, 1);
     }
 }

@@ -89,11 +89,6 @@ public sealed class QueueChoiceTests
         await Assert.ThrowsAsync<RocketMQRequestTimeoutException>(() => asking.SoonAsync());
     }
 
-    private static RoutedQueues QueuesAt(string brokers) => RoutedQueues.Of("T", new TopicRouteData
-    {
-        QueueDatas = [.. brokers.Select(
-            static name => new QueueData { BrokerName = $"{name}", ReadQueueNums = 4, WriteQueueNums = 4, Perm = PermName.ReadWrite })],
-        BrokerDatas = [.. brokers.Select(
-            static name => new BrokerData { BrokerName = $"{name}", BrokerAddrs = new() { [0] = $"{name}:1" } })],
-    });
+    private static RoutedQueues QueuesAt(string brokers) => RoutedQueues.Of(
+        "T", StubAnswers.Route(queues: 4, brokers.Select(static name => ($"{name}", new Dictionary<long, string> { [0] = $"{name}:1" }))));
 }

@@ -19,43 +19,15 @@ public sealed class RouteChangeTests
     private static (int, Func<RemotingCommand, RemotingCommand?>) Stores(int code, Action stored) => (RequestCode.SendMessageV2, request =>
     {
         stored();
-        var answer = request.CreateResponse(code);
-        answer.ExtFields["msgId"] = "7F00000100002A9F0000000000000000";
-        answer.ExtFields["queueId"] = "0";
-        answer.ExtFields["queueOffset"] = "0";
-        return answer;
+        return request.Stored(code);
     }
     );
 
     private static (int, Func<RemotingCommand, RemotingCommand?>) Routes(Func<Dictionary<string, Dictionary<long, string>>> brokers) =>
         (RequestCode.GetRouteinfoByTopic, request =>
         {
-            var now = brokers();
-            return request.CreateResponse(
-                0,
-                body: new TopicRouteData
-                {
-                    QueueDatas =
-                    [
-                        .. now.Keys.Select(static name => new QueueData
-                        {
-                            BrokerName = name,
-                            ReadQueueNums = 4,
-                            WriteQueueNums = 4,
-                            Perm = 6,
-                        }),
-                    ],
-                    BrokerDatas =
-                    [
-                        .. now.Select(static broker => new BrokerData
-                        {
-                            Cluster = "c",
-                            BrokerName = broker.Key,
-                            BrokerAddrs = new(broker.Value),
-                        }),
-                    ],
-                }.Encode(quoteKeys: false)
-            );
+            var route = StubAnswers.Route(queues: 4, brokers().Select(static broker => (broker.Key, broker.Value)));
+            return request.CreateResponse(0, body: route.Encode(quoteKeys: false));
         }
     );
 

@@ -178,41 +178,13 @@ public sealed class SilentBrokerTests
     private static Task<string> WellAsync(StubCluster cluster) => cluster.ServeAsync(
         (RequestCode.HeartBeat, static request => request.CreateResponse(0)),
         (RequestCode.UnregisterClient, static request => request.CreateResponse(0)),
-        (RequestCode.SendMessageV2, static request =>
-        {
-            var answer = request.CreateResponse(0);
-            answer.ExtFields["msgId"] = "7F00000100002A9F0000000000000000";
-            answer.ExtFields["queueId"] = "0";
-            answer.ExtFields["queueOffset"] = "0";
-            return answer;
-        }
-    ));
+        (RequestCode.SendMessageV2, static request => request.Stored()));
 
     private static Task<string> RouteAsync(StubCluster cluster, params IReadOnlyList<(string Broker, long Id, string Address)> nodes)
     {
-        var groups = nodes.GroupBy(static node => node.Broker).ToList();
-        var route = new TopicRouteData
-        {
-            QueueDatas =
-            [
-                .. groups.Select(static group => new QueueData
-                {
-                    BrokerName = group.Key,
-                    ReadQueueNums = 1,
-                    WriteQueueNums = 1,
-                    Perm = 6,
-                }),
-            ],
-            BrokerDatas =
-            [
-                .. groups.Select(static group => new BrokerData
-                {
-                    Cluster = "c",
-                    BrokerName = group.Key,
-                    BrokerAddrs = new(group.ToDictionary(static node => node.Id, static node => node.Address)),
-                }),
-            ],
-        }.Encode(quoteKeys: false);
-        return cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route)));
+        var groups = nodes.GroupBy(
+            static node => node.Broker,
+            static (name, group) => (name, group.ToDictionary(static one => one.Id, static one => one.Address)));
+        return cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, groups));
     }
 }

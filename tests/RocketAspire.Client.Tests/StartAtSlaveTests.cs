@@ -1,5 +1,4 @@
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Scripted.ScriptedCluster;
@@ -18,7 +17,7 @@ public sealed class StartAtSlaveTests
     {
         await using var cluster = await StartPairAsync(static () => true);
         var (master, slave, received) = (cluster["master"], cluster["slave"], new Received());
-        await StoreOffsetAsync(slave, 1);
+        slave.Content.SetProgress(Group, 0, 1);
         master.Script = static (_, _, _) => default;
         var options = cluster.Consumer() with
         {
@@ -64,7 +63,7 @@ public sealed class StartAtSlaveTests
         await using var member = await JoinAsync(cluster, "plain", received).SoonAsync();
 
         master.Content.Store(0, "d", "e", "f");
-        await StoreOffsetAsync(master, 5);
+        master.Content.SetProgress(Group, 0, 5);
         Volatile.Write(ref hasMaster, true);
 
         await Eventually.TrueAsync("two rounds at the master", () => master.Count(RequestCode.GetConsumerListByGroup) >= 4);
@@ -77,7 +76,7 @@ public sealed class StartAtSlaveTests
         var hasMaster = false;
         await using var cluster = await StartPairAsync(() => Volatile.Read(ref hasMaster));
         var (master, slave, received) = (cluster["master"], cluster["slave"], new Received());
-        if (offsetAtMaster is { } offset) await StoreOffsetAsync(master, offset);
+        if (offsetAtMaster is { } offset) master.Content.SetProgress(Group, 0, offset);
         // Scripted pops ignore offsets, so the test looks at the offset that the first one meets.
         var popsFrom = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         master.Script = (_, request, work) =>
@@ -143,25 +142,8 @@ public sealed class StartAtSlaveTests
         var (master, slave) = (cluster["master"], cluster["slave"]);
         master.Content.Store(0, "a", "b", "c");
         slave.Content.Store(0, "a", "b", "c");
-        cluster.Telling = (_, _, _) => new()
-        {
-            QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 1, WriteQueueNums = 1, Perm = 6 }],
-            BrokerDatas =
-            [
-                new()
-                {
-                    Cluster = "c",
-                    BrokerName = "broker-a",
-                    BrokerAddrs = listsMaster() ? new() { [0] = master.Address, [1] = slave.Address } : new() { [1] = slave.Address },
-                },
-            ],
-        };
+        cluster.Telling = (_, _, _) => StubAnswers.Route(
+            queues: 1, ("broker-a", listsMaster() ? new() { [0] = master.Address, [1] = slave.Address } : new() { [1] = slave.Address }));
         return cluster;
-    }
-
-    private static async Task StoreOffsetAsync(ScriptedBroker broker, long offset)
-    {
-        var fields = new UpdateConsumerOffsetRequestHeader(Group, Topic, 0, offset).ToExtFields();
-        await broker.Content.AnswerAsync(RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, fields), Ct);
     }
 }

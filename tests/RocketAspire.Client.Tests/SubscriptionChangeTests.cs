@@ -1,18 +1,15 @@
-using RocketAspire.TestSupport;
-
 namespace RocketAspire.Client.Tests;
 
-public sealed class SubscriptionChangeTests
+public sealed class SubscriptionChangeTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task Another_filter_applies_to_all_messages_after_the_change()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "a")] }, received.HandleAsync, Ct);
+            Cluster.Consumer(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "a")] }, received.HandleAsync, Ct);
         await producer.SendAsync(Message(topic, "a1", "a"), Ct);
         await received.HasAsync(1);
 
@@ -28,11 +25,10 @@ public sealed class SubscriptionChangeTests
     [Fact]
     public async Task A_filter_that_brokers_refuse_changes_nothing()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(topic), received.HandleAsync, Ct);
 
         await Assert.ThrowsAsync<RocketMQResponseException>(() =>
             consumer.SubscribeAsync(TopicSubscription.Sql(topic, "a = = b"), Ct).AsTask());

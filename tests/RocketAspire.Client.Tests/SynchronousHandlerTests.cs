@@ -4,28 +4,27 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class SynchronousHandlerTests
+public sealed class SynchronousHandlerTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task Handlers_that_block_run_side_by_side_and_leave_the_thread_pool_alone()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 4);
+        var topic = await Cluster.TopicAsync(queues: 4);
         var threads = new ConcurrentDictionary<int, bool>();
         using var release = new ManualResetEventSlim();
-        var options = cluster.Consumer(topic) with { SynchronousHandlers = true, Concurrency = 12 };
+        var options = Cluster.Consumer(topic) with { SynchronousHandlers = true, Concurrency = 12 };
         await using var consumer = await RocketMQConsumer.StartAsync(options, (_, _) =>
         {
             threads[Environment.CurrentManagedThreadId] = Thread.CurrentThread.IsThreadPoolThread;
             release.Wait(Eventually.LongestHold, Ct);
             return ValueTask.FromResult(ConsumeResult.Success);
         }, Ct);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         for (var i = 0; i < 24; i++) await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         await Eventually.TrueAsync("12 handlers to block", () => threads.Count == 12);
         release.Set();
         await Eventually.TrueAsync(
-            "all to be handled", async () => (await cluster.Admin.Groups.GetProgressAsync(options.Group, topic, Ct)).Backlog == 0);
+            "all to be handled", async () => (await Cluster.Admin.Groups.GetProgressAsync(options.Group, topic, Ct)).Backlog == 0);
 
         Assert.DoesNotContain(true, threads.Values);
         Assert.InRange(threads.Count, 12, 13);
@@ -34,8 +33,7 @@ public sealed class SynchronousHandlerTests
     [Fact]
     public async Task Results_exceptions_and_spans_are_those_of_other_handlers()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
         using var listener = new ActivityListener
         {
             ShouldListenTo = static source => source.Name == ClientTelemetry.Name,
@@ -44,7 +42,7 @@ public sealed class SynchronousHandlerTests
         ActivitySource.AddActivityListener(listener);
         var seen = new ConcurrentQueue<(int Times, string? Span)>();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { SynchronousHandlers = true },
+            Cluster.Consumer(topic) with { SynchronousHandlers = true },
             (message, _) =>
             {
                 seen.Enqueue((message.ReconsumeTimes, Activity.Current?.Source.Name));
@@ -53,7 +51,7 @@ public sealed class SynchronousHandlerTests
                     : ValueTask.FromResult(ConsumeResult.Success);
             },
             Ct);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         await Eventually.TrueAsync("the second delivery", () => seen.Count == 2);
 

@@ -146,13 +146,7 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
         var broker = await _cluster.ServeAsync(
             (RequestCode.SendMessageV2, Store), (RequestCode.SendBatchMessage, Store), (RequestCode.SendReplyMessageV2, Store),
             (RequestCode.EndTransaction, End));
-        var route = new TopicRouteData
-        {
-            QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 4, WriteQueueNums = 4, Perm = 6 }],
-            BrokerDatas = [new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = broker } }],
-        };
-        var nameServer = await _cluster.ServeAsync(
-            (RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route.Encode(quoteKeys: false))));
+        var nameServer = await _cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = broker })));
         var options = new RocketMQProducerOptions { NameServers = nameServer, Group = "g" };
         return await RocketMQProducer.StartAsync(configure?.Invoke(options) ?? options, Ct);
 
@@ -160,11 +154,7 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
         {
             var isProbe = request.ExtFields["f"] == $"{MessageSysFlag.TransactionRollback}";
             if (isProbe) Interlocked.Increment(ref _probes);
-            var answer = request.CreateResponse(codeOf(Interlocked.Increment(ref _stored)));
-            answer.ExtFields["msgId"] = "7F00000100002A9F0000000000000000";
-            answer.ExtFields["queueId"] = "0";
-            answer.ExtFields["queueOffset"] = "0";
-            return answer;
+            return request.Stored(codeOf(Interlocked.Increment(ref _stored)));
         }
 
         RemotingCommand End(RemotingCommand request)

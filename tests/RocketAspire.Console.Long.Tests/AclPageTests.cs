@@ -7,7 +7,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>Clusters with access control.</summary>
-public sealed class AclPageTests
+public sealed class AclPageTests : TemporaryFolderCase
 {
     private static readonly AclCredentials Owner = new("cluster-owner", "owner's own secret");
     private static readonly AclCredentials User = new("plain-user", "user's own secret");
@@ -15,8 +15,7 @@ public sealed class AclPageTests
     [Fact]
     public async Task With_a_wrong_secret_the_pages_name_the_account_and_not_the_secret()
     {
-        using var home = new TemporaryFolder();
-        await using var cluster = await StartAsync(home);
+        await using var cluster = await StartAsync(Folder);
         await using var console = await ConsoleProcess.StartAsync(
             cluster.NameServers, "--access-key", Owner.AccessKey, "--secret-key", "not the secret");
 
@@ -37,10 +36,9 @@ public sealed class AclPageTests
     [Fact]
     public async Task An_account_in_a_file_opens_the_cluster_and_no_page_tells_a_secret()
     {
-        using var home = new TemporaryFolder();
-        await using var cluster = await StartAsync(home);
-        await File.WriteAllTextAsync(home["tools.yml"], $"accessKey: {Owner.AccessKey}\nsecretKey: {Owner.SecretKey}\n", Ct);
-        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, "--account", home["tools.yml"]);
+        await using var cluster = await StartAsync(Folder);
+        await File.WriteAllTextAsync(Folder["tools.yml"], $"accessKey: {Owner.AccessKey}\nsecretKey: {Owner.SecretKey}\n", Ct);
+        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers, "--account", Folder["tools.yml"]);
 
         await console.ShowsAsync("/", "data-health=\"Up\"");
         foreach (var path in (string[])["/", "/acl", "/ops", $"/?node={cluster.Address()}"])
@@ -56,8 +54,7 @@ public sealed class AclPageTests
     [Fact]
     public async Task In_a_browser_an_account_is_given_tested_and_used_and_another_one_made_and_deleted()
     {
-        using var home = new TemporaryFolder();
-        await using var cluster = await StartAsync(home);
+        await using var cluster = await StartAsync(Folder);
         await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = await browser.NewPageAsync();
@@ -82,7 +79,7 @@ public sealed class AclPageTests
         await Assertions.Expect(page.Locator("tbody")).ToContainTextAsync(["brand-new", ""]);
         await Assertions.Expect(page.Locator("tbody").First).ToContainTextAsync("ledger=DENY");
         await BrowserSession.ScreenshotAsync(page, "acl-1280");
-        Assert.Contains("brand-new", await File.ReadAllTextAsync(home["conf/plain_acl.yml"], Ct), StringComparison.Ordinal);
+        Assert.Contains("brand-new", await File.ReadAllTextAsync(Folder["conf/plain_acl.yml"], Ct), StringComparison.Ordinal);
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Delete brand-new" }).ClickAsync();
         await page.Locator(".mud-dialog input").FillAsync("brand-new");

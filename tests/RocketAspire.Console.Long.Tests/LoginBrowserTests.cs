@@ -6,15 +6,14 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>Login in a browser, and changes of roles while pages are open.</summary>
-public sealed class LoginBrowserTests
+public sealed class LoginBrowserTests : TemporaryFolderCase
 {
     private const string Password = ConsoleUsers.Password;
 
     [Fact]
     public async Task The_login_page_looks_alike_in_both_languages_and_lets_in_and_out()
     {
-        using var folder = new TemporaryFolder();
-        await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1", "--auth", await ConsoleUsers.FileAsync(folder));
+        await using var console = await ConsoleProcess.StartAsync("127.0.0.1:1", "--auth", await ConsoleUsers.FileAsync(Folder));
         await using var browser = await BrowserSession.StartAsync(console);
         foreach (var (width, theme, language) in ((int, string, string)[])[(1280, "light", "en"), (390, "dark", "zh")])
         {
@@ -41,9 +40,8 @@ public sealed class LoginBrowserTests
     [Fact]
     public async Task A_demoted_admin_changes_nothing_in_a_page_that_is_open_and_a_removed_one_is_sent_away()
     {
-        using var folder = new TemporaryFolder();
         await using var data = await SampleData.StartAsync();
-        var path = await ConsoleUsers.FileAsync(folder);
+        var path = await ConsoleUsers.FileAsync(Folder);
         await using var console = await ConsoleProcess.StartAsync(data.Cluster.NameServers, "--auth", path);
         await using var browser = await BrowserSession.StartAsync(console);
         var page = await browser.NewPageAsync();

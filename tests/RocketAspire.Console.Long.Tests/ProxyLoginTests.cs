@@ -6,7 +6,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Long.Tests;
 
 /// <summary>Login through a reverse proxy with TLS, and over restarts of the console.</summary>
-public sealed class ProxyLoginTests
+public sealed class ProxyLoginTests : TemporaryFolderCase
 {
     private const string Password = ConsoleUsers.Password;
     private const string Public = "https://rocketmq.example.com";
@@ -17,8 +17,7 @@ public sealed class ProxyLoginTests
     [InlineData(null)]
     public async Task Users_sign_in_through_a_proxy_with_TLS(string? host)
     {
-        using var folder = new TemporaryFolder();
-        await using var console = await StartBehindProxyAsync(folder);
+        await using var console = await StartBehindProxyAsync(Folder);
         using var browser = new Visitor(console.Url);
         browser.Always("Origin", Public).Always("X-Forwarded-For", "192.0.2.7").Always("X-Forwarded-Proto", "https");
         if (host is not null) browser.Always("Host", host);
@@ -35,8 +34,7 @@ public sealed class ProxyLoginTests
     [Fact]
     public async Task Behind_a_proxy_wrong_passwords_count_for_the_address_of_the_browser()
     {
-        using var folder = new TemporaryFolder();
-        await using var console = await StartBehindProxyAsync(folder);
+        await using var console = await StartBehindProxyAsync(Folder);
         using var guesser = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.7");
         using var alice = new Visitor(console.Url).Always("X-Forwarded-For", "192.0.2.8");
         for (var i = 0; i < LoginThrottle.FreeAttempts; i++)
@@ -63,8 +61,7 @@ public sealed class ProxyLoginTests
     [Fact]
     public async Task Sessions_survive_a_restart_and_ended_ones_stay_ended()
     {
-        using var folder = new TemporaryFolder();
-        string[] switches = ["--auth", await ConsoleUsers.FileAsync(folder), "--data", folder["data"]];
+        string[] switches = ["--auth", await ConsoleUsers.FileAsync(Folder), "--data", Folder["data"]];
         string kept, ended;
         await using (var console = await ConsoleProcess.StartAsync("127.0.0.1:1", switches))
         {
@@ -86,7 +83,7 @@ public sealed class ProxyLoginTests
         {
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
-                File.GetUnixFileMode(Path.Combine(folder["data"], "keys"))
+                File.GetUnixFileMode(Path.Combine(Folder["data"], "keys"))
             );
         }
     }

@@ -8,16 +8,12 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>Changes of the accounts of ACL 1.0.</summary>
-public sealed class AccountChangeTests : IDisposable
+public sealed class AccountChangeTests : TemporaryFolderCase
 {
     private const string Secret = "the-shops-secret";
 
     private static readonly AclCredentials Owner = new("cluster-owner", "the-owners-secret");
     private static readonly AclAccountInfo Shop = new("the-shop") { TopicPerms = ["orders=PUB"], GroupPerms = ["billing=SUB"] };
-
-    private readonly TemporaryFolder _home = new();
-
-    public void Dispose() => _home.Dispose();
 
     [Fact]
     public async Task A_form_does_not_give_back_the_last_permission_that_another_operator_has_revoked()
@@ -102,9 +98,9 @@ public sealed class AccountChangeTests : IDisposable
 
     private async Task<EmbeddedCluster> StartAsync(string settings, string broker = "broker-a")
     {
-        Directory.CreateDirectory(_home[$"{broker}/conf"]);
+        Directory.CreateDirectory(Folder[$"{broker}/conf"]);
         var accounts = $"accounts:\n  - accessKey: {Owner.AccessKey}\n    secretKey: {Owner.SecretKey}\n    admin: true\n";
-        await File.WriteAllTextAsync(_home[$"{broker}/conf/plain_acl.yml"], accounts, Ct);
-        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={_home.AsSetting()}/{broker}\n{settings}", broker);
+        await File.WriteAllTextAsync(Folder[$"{broker}/conf/plain_acl.yml"], accounts, Ct);
+        return await EmbeddedCluster.StartWithAsync($"aclEnable=true\nrocketmqHome={Folder.AsSetting()}/{broker}\n{settings}", broker);
     }
 }

@@ -5,51 +5,48 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The audit log as a file.</summary>
-public sealed class AuditTests
+public sealed class AuditTests : TemporaryFolderCase
 {
     [Fact]
     public async Task Several_consoles_write_to_the_same_file()
     {
-        using var folder = new TemporaryFolder();
-        AuditLog[] logs = [Open(folder), Open(folder), Open(folder), Open(folder)];
+        AuditLog[] logs = [Open(Folder), Open(Folder), Open(Folder), Open(Folder)];
 
         await Task.WhenAll(logs.Select((log, i) => Task.Run(() =>
         {
             for (var n = 0; n < 50; n++) log.Add($"user-{i}", "a", new Change("Topic saved", $"t-{n}"));
         })));
 
-        var all = Open(folder).Entries;
+        var all = Open(Folder).Entries;
         Assert.Equal(200, all.Select(static entry => (entry.User, entry.Subject)).Distinct().Count());
     }
 
     [Fact]
     public void An_entry_that_cannot_be_written_is_reported_and_written_later()
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["data"], "in the way");
-        using var log = Open(folder);
+        File.WriteAllText(Folder["data"], "in the way");
+        using var log = Open(Folder);
 
         log.Add("ann", "a", new Change("Topic saved", "first"));
         Assert.NotNull(log.Problem);
-        File.Delete(folder["data"]);
+        File.Delete(Folder["data"]);
         log.Add("ann", "a", new Change("Topic saved", "second"));
 
         Assert.Null(log.Problem);
-        Assert.Equal(["second", "first"], Open(folder).Entries.Select(static entry => entry.Subject));
+        Assert.Equal(["second", "first"], Open(Folder).Entries.Select(static entry => entry.Subject));
     }
 
     [Fact]
     public void An_entry_is_written_during_a_download()
     {
-        using var folder = new TemporaryFolder();
-        using var log = Open(folder);
+        using var log = Open(Folder);
         log.Add("ann", "a", new Change("Topic saved", "first"));
         using var download = new FileStream(log.Files()[0], FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
 
         log.Add("ann", "a", new Change("Topic saved", "second"));
 
         Assert.Null(log.Problem);
-        Assert.Equal(2, Open(folder).Entries.Count);
+        Assert.Equal(2, Open(Folder).Entries.Count);
     }
 
     [Fact]

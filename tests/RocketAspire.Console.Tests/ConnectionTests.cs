@@ -14,7 +14,7 @@ using RocketAspire.TestSupport.Disks;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>A changed connection lasts, was tested, and leads to one cluster.</summary>
-public sealed class ConnectionTests
+public sealed class ConnectionTests : TemporaryFolderCase
 {
     private const string Default = ConsoleOptions.FirstCluster;
     private const string Down = "127.0.0.1:1";
@@ -23,7 +23,6 @@ public sealed class ConnectionTests
     [Fact]
     public async Task A_corrected_name_server_lasts_until_the_switch_changes()
     {
-        using var folder = new TemporaryFolder();
         await using var cluster = await EmbeddedCluster.StartAsync();
         await using (var first = await StartAsync(Down)) await first.PointAsync(Default, cluster.NameServers);
 
@@ -33,7 +32,7 @@ public sealed class ConnectionTests
         Assert.Equal([AlsoDown], changed.List.First.Gateway.NameServers);
 
         Task<ListedClusters> StartAsync(string nameServer) =>
-            ListedClusters.StartAsync("--namesrv", nameServer, "--settings", folder["settings.json"]);
+            ListedClusters.StartAsync("--namesrv", nameServer, "--settings", Folder["settings.json"]);
     }
 
     [Theory]
@@ -122,8 +121,7 @@ public sealed class ConnectionTests
     public async Task Clusters_that_share_a_name_server_are_added_one_by_one()
     {
         await using var shared = await EmbeddedCluster.StartAsync();
-        using var store = new TemporaryFolder();
-        await using var other = await StartBrokerAsync("Other", shared.NameServers, store.Path);
+        await using var other = await StartBrokerAsync("Other", shared.NameServers, Folder.Path);
         await using var console = await ListedClusters.StartAsync("--namesrv", shared.NameServers, "--cluster", "Embedded");
         await console.PolledAsync();
 
@@ -165,8 +163,7 @@ public sealed class ConnectionTests
     public async Task The_console_of_an_AppHost_stays_with_its_cluster()
     {
         await using var other = await EmbeddedCluster.StartAsync();
-        using var data = new TemporaryFolder();
-        string[] switches = ["--namesrv", Down, "--data", data.Path];
+        string[] switches = ["--namesrv", Down, "--data", Folder.Path];
         await using (var alone = await ListedClusters.StartAsync(switches)) await alone.PointAsync(Default, other.NameServers);
 
         await using var console = await ListedClusters.StartAsync([.. switches, $"--AppHost:Nodes=namesrv,,{Down}"]);

@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The history of the charts and its file.</summary>
-public sealed class HistoryTests
+public sealed class HistoryTests : TemporaryFolderCase
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -101,13 +101,12 @@ public sealed class HistoryTests
     [Fact]
     public void History_continues_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        var (before, first) = Keep(folder);
+        var (before, first) = Keep(Folder);
         first.SwitchTo("cluster at 127.0.0.1:9876");
         for (var minute = 0; minute < 60; minute++) before.Add("in/broker-a", Start.AddMinutes(minute), minute);
         first.Save();
 
-        var (after, second) = Keep(folder);
+        var (after, second) = Keep(Folder);
         second.SwitchTo("cluster at 127.0.0.1:9876");
         foreach (var span in (HistorySpan[])[HistorySpan.Day, HistorySpan.TwoWeeks])
         {
@@ -127,12 +126,11 @@ public sealed class HistoryTests
     [Fact]
     public void A_damaged_file_is_renamed_and_a_new_history_begins()
     {
-        using var folder = new TemporaryFolder();
-        var (history, keeper) = Keep(folder);
+        var (history, keeper) = Keep(Folder);
         keeper.SwitchTo("c");
         for (var minute = 0; minute < 300; minute++) history.Add($"in/{minute % 7}", Start.AddMinutes(minute), minute * 1.37);
         keeper.Save();
-        var path = Directory.GetFiles(folder.Path, "*.history").Single();
+        var path = Directory.GetFiles(Folder.Path, "*.history").Single();
         var whole = File.ReadAllBytes(path);
         var random = new Random(7);
         for (var round = 0; round < 30; round++)
@@ -140,23 +138,22 @@ public sealed class HistoryTests
             var bytes = round % 2 == 0 ? whole[..random.Next(whole.Length)] : [.. whole];
             if (round % 2 == 1) bytes[random.Next(bytes.Length)] ^= (byte)(1 << random.Next(8));
             File.WriteAllBytes(path, bytes);
-            var (read, again) = Keep(folder);
+            var (read, again) = Keep(Folder);
             again.SwitchTo("c");
             read.Add("in/1", Start.AddDays(1), 1);
             again.Save();
         }
 
-        var (last, final) = Keep(folder);
+        var (last, final) = Keep(Folder);
         final.SwitchTo("c");
         Assert.NotEmpty(last.Get("in/1", HistorySpan.Day));
-        Assert.InRange(Directory.GetFiles(folder.Path).Length, 1, 2);
+        Assert.InRange(Directory.GetFiles(Folder.Path).Length, 1, 2);
     }
 
     [Fact]
     public void A_full_history_stays_small_and_files_of_other_clusters_are_deleted()
     {
-        using var folder = new TemporaryFolder();
-        var (history, keeper) = Keep(folder);
+        var (history, keeper) = Keep(Folder);
         keeper.SwitchTo("c");
         var random = new Random(3);
         for (var minute = 0; minute < 21 * 24 * 60; minute += 5)
@@ -166,7 +163,7 @@ public sealed class HistoryTests
         }
         keeper.Save();
 
-        var size = new FileInfo(Directory.GetFiles(folder.Path, "*.history").Single()).Length;
+        var size = new FileInfo(Directory.GetFiles(Folder.Path, "*.history").Single()).Length;
         Assert.InRange(size, 1, 2_300_000);
         for (var i = 0; i < HistoryKeeper.MaxFiles + 5; i++)
         {
@@ -174,7 +171,7 @@ public sealed class HistoryTests
             keeper.Save();
         }
 
-        Assert.InRange(Directory.GetFiles(folder.Path).Length, 2, HistoryKeeper.MaxFiles + 1);
+        Assert.InRange(Directory.GetFiles(Folder.Path).Length, 2, HistoryKeeper.MaxFiles + 1);
     }
 
     [Fact]

@@ -8,30 +8,29 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The settings file, which pages and editors change.</summary>
-public sealed class SettingsStoreTests
+public sealed class SettingsStoreTests : TemporaryFolderCase
 {
     [Fact]
     public async Task A_change_on_a_page_is_in_the_file_and_a_change_in_the_file_on_the_page()
     {
-        using var folder = new TemporaryFolder();
-        await using var store = Open(folder["settings.json"]);
+        await using var store = Open(Folder["settings.json"]);
         var target = new AlertTarget { Name = "ops", Kind = AlertTargetKind.WeCom, Url = "https://example.com/?key=1" };
         store.Change(settings => settings with { Alerts = settings.Alerts with { Targets = [target] } });
 
-        await using var other = Open(folder["settings.json"]);
+        await using var other = Open(Folder["settings.json"]);
         Assert.Equal([target], other.Current.Alerts.Targets);
         Assert.Equal(new AlertRules(), other.Current.Alerts.Rules);
         if (!OperatingSystem.IsWindows())
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(folder["settings.json"]));
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Folder["settings.json"]));
 
         var changes = 0;
         store.Changed += () => changes++;
-        await File.WriteAllTextAsync(folder["settings.json"], """{"alerts":{"rules":{"backlogMinutes":3}}}""", Ct);
+        await File.WriteAllTextAsync(Folder["settings.json"], """{"alerts":{"rules":{"backlogMinutes":3}}}""", Ct);
         store.ReadIfChanged();
         Assert.Equal((3, 10_000L, 1), (store.Current.Alerts.Rules.BacklogMinutes, store.Current.Alerts.Rules.BacklogMessages, changes));
         Assert.Empty(store.Current.Alerts.Targets);
 
-        await File.WriteAllTextAsync(folder["settings.json"], """{"alerts":""", Ct);
+        await File.WriteAllTextAsync(Folder["settings.json"], """{"alerts":""", Ct);
         store.ReadIfChanged();
         Assert.Equal(3, store.Current.Alerts.Rules.BacklogMinutes);
     }
@@ -45,12 +44,11 @@ public sealed class SettingsStoreTests
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"mail","url":"smtp://m","from":"a@b.c"}]}}""", "its receivers")]
     public async Task A_wrong_file_is_reported_in_one_line_without_secrets(string content, string expected)
     {
-        using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["settings.json"], content, Ct);
+        await File.WriteAllTextAsync(Folder["settings.json"], content, Ct);
 
-        var error = Assert.Throws<InvalidDataException>(() => Open(folder["settings.json"])).Message;
+        var error = Assert.Throws<InvalidDataException>(() => Open(Folder["settings.json"])).Message;
 
-        Assert.StartsWith($"{folder["settings.json"]}: ", error, StringComparison.Ordinal);
+        Assert.StartsWith($"{Folder["settings.json"]}: ", error, StringComparison.Ordinal);
         Assert.Contains(expected, error, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);
         Assert.Single(error.Split('\n', StringSplitOptions.RemoveEmptyEntries));
@@ -70,9 +68,8 @@ public sealed class SettingsStoreTests
     [InlineData("""{"corrections":null}""")]
     public async Task A_file_without_settings_gives_the_defaults(string content)
     {
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["settings.json"], content);
-        await using var store = Open(folder["settings.json"]);
+        File.WriteAllText(Folder["settings.json"], content);
+        await using var store = Open(Folder["settings.json"]);
         var read = store.Current;
         Assert.Equal((0, 0, new AlertRules()), (read.Clusters.Count, read.Alerts.Targets.Count, read.Alerts.Rules));
     }
@@ -83,8 +80,7 @@ public sealed class SettingsStoreTests
     [InlineData(936)]
     public async Task A_typed_file_is_read_as_meant_and_saving_keeps_its_comments(int codePage)
     {
-        using var folder = new TemporaryFolder();
-        var path = folder["settings.json"];
+        var path = Folder["settings.json"];
         var encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage);
         File.WriteAllText(path, """
             { /* the team's
@@ -110,11 +106,10 @@ public sealed class SettingsStoreTests
     [Fact]
     public void A_value_that_is_no_UTF8_is_refused_with_its_line()
     {
-        using var folder = new TemporaryFolder();
         var gbk = CodePagesEncodingProvider.Instance.GetEncoding(936)!;
-        File.WriteAllText(folder["settings.json"], "/* 告警\n*/ {\"alerts\": {\"targets\": [\n{\"name\": \"a // 值班\"}]}}", gbk);
+        File.WriteAllText(Folder["settings.json"], "/* 告警\n*/ {\"alerts\": {\"targets\": [\n{\"name\": \"a // 值班\"}]}}", gbk);
 
-        var error = Assert.Throws<InvalidDataException>(() => Open(folder["settings.json"])).Message;
+        var error = Assert.Throws<InvalidDataException>(() => Open(Folder["settings.json"])).Message;
 
         Assert.EndsWith($"line 3: {WrittenText.NotUtf8}", error, StringComparison.Ordinal);
     }
@@ -138,8 +133,7 @@ public sealed class SettingsStoreTests
     [InlineData("[]", "line 1: the file has a wrong value")]
     public async Task A_mistake_is_named_and_neither_applied_nor_overwritten(string content, string expected)
     {
-        using var folder = new TemporaryFolder();
-        var path = folder["settings.json"];
+        var path = Folder["settings.json"];
         File.WriteAllText(path, """{"alerts":{"rules":{"backlogMinutes":3}}}""");
         await using var store = Open(path);
 

@@ -4,13 +4,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Containers.Long.Tests;
 
 /// <summary>What is missing or wrong is told in one line with the next step, before anything starts, and ends with code 2.</summary>
-public sealed class ContainerBadInputTests : IDisposable
+public sealed class ContainerBadInputTests : TemporaryFolderCase
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-
-    private readonly TemporaryFolder _programs = new();
-
-    public void Dispose() => _programs.Dispose();
 
     [Fact]
     public Task Without_an_engine_it_says_what_to_install() =>
@@ -119,7 +115,7 @@ public sealed class ContainerBadInputTests : IDisposable
             Path.Combine(Projects.RocketAspire_AppHost.ProjectPath, "bin", here.Parent!.Name, here.Name, "RocketAspire.AppHost"),
             ["--engine", "container", "--topology", "single", "--port-offset", "auto", .. args]
         );
-        if (!all) start.Environment["PATH"] = _programs.Path;
+        if (!all) start.Environment["PATH"] = Folder.Path;
         var (code, _, errors) = await RunningProgram.RunAsync(start, Limit, Ct);
         return (code, errors);
     }
@@ -128,7 +124,7 @@ public sealed class ContainerBadInputTests : IDisposable
 
     private void Program(string name, string script)
     {
-        var path = Path.Combine(_programs.Path, name);
+        var path = Path.Combine(Folder.Path, name);
         File.WriteAllText(path, $"#!/bin/sh\n[ \"$1\" = --version ] && exit 0\n{script}\n");
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -4,12 +4,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Containers.Long.Tests;
 
 /// <summary>Who owns the files that a container writes to a folder of this machine.</summary>
-public sealed class DataOwnerTests : IDisposable
+public sealed class DataOwnerTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _data = new();
-
-    public void Dispose() => _data.Dispose();
-
     [Theory]
     [InlineData("4711:4712")]
     [InlineData("0:0")]
@@ -40,9 +36,9 @@ public sealed class DataOwnerTests : IDisposable
         Assert.SkipUnless(program.IsLocal, "the file sharing of a virtual machine may admit each user");
         var files = new StartFiles(program);
 
-        Assert.Null(await files.ChooseUserAsync(_data.Path, "namesrv-1", OurImage.Name, [], Ct));
+        Assert.Null(await files.ChooseUserAsync(Folder.Path, "namesrv-1", OurImage.Name, [], Ct));
 
         Assert.Equal(["sh", "/etc/rocketmq/as-owner.sh", "sh"], files.Command("mqnamesrv", "-c", "namesrv-1.conf")[..3]);
-        Assert.Contains("0:0", ClusterContainers.ConfigOptions(files, _data.Path, "namesrv-1"));
+        Assert.Contains("0:0", ClusterContainers.ConfigOptions(files, Folder.Path, "namesrv-1"));
     }
 }

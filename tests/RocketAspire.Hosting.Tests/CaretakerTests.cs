@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests;
 
 /// <summary>The shell that removes what a killed AppHost leaves behind.</summary>
-public sealed class CaretakerTests
+public sealed class CaretakerTests : TemporaryFolderCase
 {
     private static readonly string Script = ReadScript();
 
@@ -16,13 +16,12 @@ public sealed class CaretakerTests
     public async Task A_node_is_waited_for_and_a_process_that_got_its_number_is_not(int laterStart, bool isWaitedFor)
     {
         Assert.SkipUnless(SystemProcesses.Current.HasShell, "the caretaker is a shell script");
-        using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(folder["proc/self"]);
-        var (node, store) = (Directory.CreateDirectory(folder[$"proc/{Environment.ProcessId}"]).FullName, folder["store"]);
+        Directory.CreateDirectory(Folder["proc/self"]);
+        var (node, store) = (Directory.CreateDirectory(Folder[$"proc/{Environment.ProcessId}"]).FullName, Folder["store"]);
         Directory.CreateDirectory(store);
         // The pipe shows when the caretaker has read the first start time.
         Assert.Equal((0, ""), await Programs.RunAsync(node, null, "mkfifo", "stat"));
-        using var caretaker = Start("sleep() { echo >>pauses; }\n" + Script.Replace("/proc/", "proc/"), folder.Path);
+        using var caretaker = Start("sleep() { echo >>pauses; }\n" + Script.Replace("/proc/", "proc/"), Folder.Path);
         await caretaker.StandardInput.WriteAsync($"process {Environment.ProcessId}\nfolder {store}\n");
         await caretaker.StandardInput.FlushAsync(TestContext.Current.CancellationToken);
         var change = $"echo '{Stat(100)}' >stat && rm stat && echo '{Stat(laterStart)}' >stat";
@@ -32,7 +31,7 @@ public sealed class CaretakerTests
 
         await caretaker.EndedAsync();
         Assert.False(Directory.Exists(store));
-        Assert.Equal(isWaitedFor, File.ReadAllLines(folder["pauses"]).Length > 60);
+        Assert.Equal(isWaitedFor, File.ReadAllLines(Folder["pauses"]).Length > 60);
 
         static string Stat(int start) => $"1 (a) node) {string.Join(' ', Enumerable.Repeat(0, 19))} {start} 0";
     }
@@ -42,10 +41,9 @@ public sealed class CaretakerTests
     {
         Assert.SkipUnless(SystemProcesses.Current.HasShell, "the caretaker is a shell script");
         using var caretaker = Start(Script);
-        using var folder = new TemporaryFolder();
-        using var failed = ScratchFolder.CreateAt(folder["rocketaspire-a"]);
+        using var failed = ScratchFolder.CreateAt(Folder["rocketaspire-a"]);
         ScratchFolder.KeepAfterFailure(failed.Path, "a reason");
-        var other = Directory.CreateDirectory(folder["rocketaspire-b"]).FullName;
+        var other = Directory.CreateDirectory(Folder["rocketaspire-b"]).FullName;
         await caretaker.StandardInput.WriteAsync($"folder {failed.Path}\nfolder {other}\n");
 
         caretaker.StandardInput.Close();

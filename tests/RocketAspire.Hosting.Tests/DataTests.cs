@@ -6,7 +6,7 @@ using static RocketAspire.Hosting.Tests.TestModel;
 
 namespace RocketAspire.Hosting.Tests;
 
-public sealed class DataTests
+public sealed class DataTests : TemporaryFolderCase
 {
     [Fact]
     public void Without_containers_a_volume_is_a_folder_of_its_name_among_the_users_application_data()
@@ -77,12 +77,11 @@ public sealed class DataTests
     [Fact]
     public void The_topology_has_the_settings_that_an_administrator_changed_in_an_earlier_run()
     {
-        using var folder = new TemporaryFolder();
-        Keep(cluster => DataFolder.Write(cluster.WithDataPath(folder["data"]).Resource.Topology!, folder["data"], Assert.Fail), null);
-        File.AppendAllText(Path.Combine(folder["data"], "broker-a", "broker.conf"), "fileReservedTime=999\nmaxMessageSize=5000\n");
+        Keep(cluster => DataFolder.Write(cluster.WithDataPath(Folder["data"]).Resource.Topology!, Folder["data"], Assert.Fail), null);
+        File.AppendAllText(Path.Combine(Folder["data"], "broker-a", "broker.conf"), "fileReservedTime=999\nmaxMessageSize=5000\n");
         Keep(cluster =>
         {
-            var conf = cluster.WithDataPath(folder["data"]).WithBrokerSetting("maxMessageSize", "6000").Resource.Topology!.Brokers[0].Conf;
+            var conf = cluster.WithDataPath(Folder["data"]).WithBrokerSetting("maxMessageSize", "6000").Resource.Topology!.Brokers[0].Conf;
             Assert.Equal(("999", "6000"), (conf.Get("fileReservedTime"), conf.Get("maxMessageSize")));
         }, null);
     }
@@ -90,15 +89,14 @@ public sealed class DataTests
     [Fact]
     public void The_switch_for_temporary_data_wins_over_calls_and_settings_files()
     {
-        using var folder = new TemporaryFolder();
         var volume = "rocketaspire-test-" + Guid.NewGuid().ToString("N");
         Model(["--temporary-data=true"], cluster =>
         {
-            cluster.WithDataPath(folder["call"]).WithDataVolume(volume).WithProxy(false);
+            cluster.WithDataPath(Folder["call"]).WithDataVolume(volume).WithProxy(false);
             Assert.Equal((true, null), (cluster.Resource.IsDataTemporary, cluster.Resource.DataVolume));
             Assert.Null(ClusterBuilder.Of(cluster).Problem);
-        }, ("RocketMQ:DataPath", folder["all"]), ("RocketMQ:rocketmq:DataPath", folder["own"]));
-        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+        }, ("RocketMQ:DataPath", Folder["all"]), ("RocketMQ:rocketmq:DataPath", Folder["own"]));
+        Assert.Empty(Directory.GetFileSystemEntries(Folder.Path));
         Assert.False(Directory.Exists(DataVolume.FolderOf(volume)));
     }
 
@@ -114,8 +112,7 @@ public sealed class DataTests
     [InlineData("--DATA-PATH")]
     public void The_name_of_the_data_folders_setting_ignores_case(string name)
     {
-        using var folder = new TemporaryFolder();
-        Keep(static _ => { }, folder["data"], $"{name}={folder["data"]}");
+        Keep(static _ => { }, Folder["data"], $"{name}={Folder["data"]}");
     }
 
     [Fact]

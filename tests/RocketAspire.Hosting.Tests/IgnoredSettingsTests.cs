@@ -4,7 +4,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests;
 
 /// <summary>The start names each setting that the cluster can't follow.</summary>
-public sealed class IgnoredSettingsTests
+public sealed class IgnoredSettingsTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData("RocketMQ:TemporaryData", "true", false)]
@@ -14,10 +14,9 @@ public sealed class IgnoredSettingsTests
     [InlineData("temporary-data", "true", false)]
     public async Task A_late_setting_that_was_to_protect_kept_data_refuses_the_start(string key, string value, bool isReadAgain)
     {
-        using var folder = new TemporaryFolder();
         var (problem, _) = await CheckAsync(cluster =>
         {
-            cluster.WithDataPath(folder.Path).ApplicationBuilder.Configuration[key] = value;
+            cluster.WithDataPath(Folder.Path).ApplicationBuilder.Configuration[key] = value;
             if (isReadAgain) cluster.WithProxy(false);
         });
         Assert.EndsWith($"--{key}={value}", problem, StringComparison.Ordinal);
@@ -33,10 +32,9 @@ public sealed class IgnoredSettingsTests
     [InlineData("topology", "dledger", true)]
     public async Task Another_late_setting_gets_a_warning(string key, string value, bool keepsData)
     {
-        using var folder = new TemporaryFolder();
         var (problem, warnings) = await CheckAsync(cluster =>
         {
-            if (keepsData) cluster.WithDataPath(folder.Path);
+            if (keepsData) cluster.WithDataPath(Folder.Path);
             cluster.ApplicationBuilder.Configuration[key] = value;
         });
         Assert.Null(problem);

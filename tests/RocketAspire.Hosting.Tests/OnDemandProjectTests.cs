@@ -3,20 +3,17 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
 
-public sealed class OnDemandProjectTests : IDisposable
+public sealed class OnDemandProjectTests : TemporaryFolderCase
 {
     private static readonly DateTime Built = new(2026, 1, 2, 0, 0, 0, DateTimeKind.Utc);
 
-    private readonly TemporaryFolder _checkout = new();
     private readonly OnDemandProject _project;
 
     public OnDemandProjectTests()
     {
         Write("src/Web/Web.csproj", Built.AddDays(-1));
-        _project = new(_checkout["src/Web/Web.csproj"], "Debug", _checkout.Path);
+        _project = new(Folder["src/Web/Web.csproj"], "Debug", Folder.Path);
     }
-
-    public void Dispose() => _checkout.Dispose();
 
     [Fact]
     public void A_build_in_another_configuration_does_not_count()
@@ -50,17 +47,17 @@ public sealed class OnDemandProjectTests : IDisposable
         Write("src/Web/Pages/Home.razor", Built);
         Assert.True(_project.IsCurrent);
 
-        File.Delete(_checkout["src/Web/Pages/Home.razor"]);
+        File.Delete(Folder["src/Web/Pages/Home.razor"]);
 
         Assert.False(_project.IsCurrent);
     }
 
     private void Write(string file, DateTime time)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_checkout[file])!);
-        File.WriteAllText(_checkout[file], "");
-        File.SetLastWriteTimeUtc(_checkout[file], time);
-        foreach (var folder in Directory.GetDirectories(_checkout.Path, "*", SearchOption.AllDirectories))
+        Directory.CreateDirectory(Path.GetDirectoryName(Folder[file])!);
+        File.WriteAllText(Folder[file], "");
+        File.SetLastWriteTimeUtc(Folder[file], time);
+        foreach (var folder in Directory.GetDirectories(Folder.Path, "*", SearchOption.AllDirectories))
             Directory.SetLastWriteTimeUtc(folder, Built.AddDays(-1));
     }
 }

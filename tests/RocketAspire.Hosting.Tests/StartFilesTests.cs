@@ -8,12 +8,8 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests;
 
 /// <summary>The files of local containers, without a container engine.</summary>
-public sealed class StartFilesTests : IDisposable
+public sealed class StartFilesTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _data = new();
-
-    public void Dispose() => _data.Dispose();
-
     [Theory]
     [InlineData("4.9.8")]
     [InlineData("5.3.3")]
@@ -21,10 +17,10 @@ public sealed class StartFilesTests : IDisposable
     {
         Write(new StartFiles(new("podman")), release);
 
-        var mounted = Directory.GetDirectories(_data.Path).SelectMany(static node => Directory.GetFiles(node + "/container")).ToList();
-        Assert.Contains("listenPort=10911", File.ReadAllText(_data["broker-a/container/broker-a.conf"]), StringComparison.Ordinal);
+        var mounted = Directory.GetDirectories(Folder.Path).SelectMany(static node => Directory.GetFiles(node + "/container")).ToList();
+        Assert.Contains("listenPort=10911", File.ReadAllText(Folder["broker-a/container/broker-a.conf"]), StringComparison.Ordinal);
         Assert.All(mounted, static file => Assert.DoesNotContain("hidden", File.ReadAllText(file), StringComparison.Ordinal));
-        var variables = File.ReadAllLines(_data["broker-a/container.env"]).Select(static l => l.Split('=', 2))
+        var variables = File.ReadAllLines(Folder["broker-a/container.env"]).Select(static l => l.Split('=', 2))
             .ToDictionary(static parts => parts[0], static parts => parts[1]);
         Assert.Equal("hidden-nodes", variables["ROCKETMQ_NODES_SECRET"]);
         Assert.Equal(release == "4.9.8" ? "hidden-shop" : null, variables.GetValueOrDefault("SHOP_SECRET"));
@@ -33,16 +29,16 @@ public sealed class StartFilesTests : IDisposable
         Assert.DoesNotContain("ROCKETMQ_FILE_1", variables.Keys);
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in mounted) Assert.True(File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead), file);
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_data["broker-a/container.env"]));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Folder["broker-a/container.env"]));
     }
 
     [Fact]
     public void The_accounts_of_an_earlier_run_with_ACL_1_are_removed()
     {
         Write(new StartFiles(new("podman")), "4.9.8");
-        Assert.True(File.Exists(_data["broker-a/container/plain_acl.yml"]));
+        Assert.True(File.Exists(Folder["broker-a/container/plain_acl.yml"]));
         Write(new StartFiles(new("podman")), "5.3.3");
-        Assert.False(File.Exists(_data["broker-a/container/plain_acl.yml"]));
+        Assert.False(File.Exists(Folder["broker-a/container/plain_acl.yml"]));
     }
 
     [Theory]
@@ -52,13 +48,13 @@ public sealed class StartFilesTests : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such programs");
         var files = new StartFiles(new(program));
-        await files.ProbeAsync(_data.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken);
+        await files.ProbeAsync(Folder.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken);
         Write(files, "5.3.3");
 
-        Assert.EndsWith("can't mount it: " + reason, files.Describe(_data.Path), StringComparison.Ordinal);
-        Assert.DoesNotContain("--mount", ClusterContainers.ConfigOptions(files, _data.Path, "broker-a"));
-        Assert.Contains("ROCKETMQ_FILE_1=", File.ReadAllText(_data["broker-a/container.env"]), StringComparison.Ordinal);
-        Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
+        Assert.EndsWith("can't mount it: " + reason, files.Describe(Folder.Path), StringComparison.Ordinal);
+        Assert.DoesNotContain("--mount", ClusterContainers.ConfigOptions(files, Folder.Path, "broker-a"));
+        Assert.Contains("ROCKETMQ_FILE_1=", File.ReadAllText(Folder["broker-a/container.env"]), StringComparison.Ordinal);
+        Assert.False(File.Exists(Folder["namesrv-1/container/probe"]));
     }
 
     [Theory]
@@ -69,9 +65,9 @@ public sealed class StartFilesTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such programs");
         var files = new StartFiles(new(program));
 
-        Assert.NotNull(await files.ChooseUserAsync(_data.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken));
+        Assert.NotNull(await files.ChooseUserAsync(Folder.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken));
 
-        Assert.DoesNotContain("--user", ClusterContainers.ConfigOptions(files, _data.Path, "broker-a"));
+        Assert.DoesNotContain("--user", ClusterContainers.ConfigOptions(files, Folder.Path, "broker-a"));
         Assert.Equal("/etc/rocketmq/run-node.sh", files.Command("mqbroker", "-c", "broker-a.conf")[1]);
     }
 
@@ -81,7 +77,7 @@ public sealed class StartFilesTests : IDisposable
         foreach (var isOn in (bool[])[true, false])
         {
             Write(new StartFiles(new("podman")), "5.5.0", isOn);
-            var script = File.ReadAllText(_data["broker-a/container/run-node.sh"]);
+            var script = File.ReadAllText(Folder["broker-a/container/run-node.sh"]);
             Assert.Equal(isOn, script.Contains("repair_offsets", StringComparison.Ordinal));
             Assert.DoesNotContain('\r', script);
         }
@@ -94,7 +90,7 @@ public sealed class StartFilesTests : IDisposable
     {
         Write(new StartFiles(new("podman")) { KeepsStores = isKept }, "5.3.3", shape: "2m-2s-sync");
 
-        var settings = File.ReadAllLines(_data["broker-a/container/broker-a.conf"]);
+        var settings = File.ReadAllLines(Folder["broker-a/container/broker-a.conf"]);
         Assert.Equal(isKept, settings.Contains("#guard.slaves=broker-a-s=127.0.0.1:11912"));
     }
 
@@ -111,6 +107,6 @@ public sealed class StartFilesTests : IDisposable
         };
         var topology = TopologyPlanner.Place(plan, placement, out var problems);
         Assert.Empty(problems);
-        files.Write(topology!, _data.Path, plan.SecretSettings, "{}", admitsPeers: false, offsetsRepair);
+        files.Write(topology!, Folder.Path, plan.SecretSettings, "{}", admitsPeers: false, offsetsRepair);
     }
 }

@@ -181,7 +181,12 @@ public sealed class ConfigTests : TemporaryFolderCase
     public async Task A_changed_smallest_id_is_told_to_the_rest_of_the_group()
     {
         var told = new TaskCompletionSource<RemotingCommand>();
-        var dispatcher = new RequestDispatcher([new Notified(told)], NullLogger.Instance);
+        var notified = Processor.Of(RequestCode.NotifyMinBrokerIdChange, request =>
+        {
+            told.TrySetResult(request);
+            return null;
+        });
+        var dispatcher = new RequestDispatcher([notified], NullLogger.Instance);
         await using var slave = await RemotingServer.StartAsync(
             [new IPEndPoint(IPAddress.Loopback, 0)],
             dispatcher,
@@ -199,20 +204,5 @@ public sealed class ConfigTests : TemporaryFolderCase
         var notice = await told.Task.WaitAsync(Eventually.Limit, Ct);
 
         Assert.Equal("minBrokerId=1,minBrokerAddr=" + address + ",offlineBrokerAddr=127.0.0.1:10911", notice.ExtFields.ToString());
-    }
-
-    private sealed class Notified(TaskCompletionSource<RemotingCommand> told) : IRequestProcessor
-    {
-        public int Code => RequestCode.NotifyMinBrokerIdChange;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        )
-        {
-            told.TrySetResult(request);
-            return default;
-        }
     }
 }

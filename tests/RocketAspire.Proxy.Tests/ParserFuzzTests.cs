@@ -128,9 +128,7 @@ public sealed class ParserFuzzTests
             Body = body,
             Properties = encoded,
         };
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
-        return bytes;
+        return MessageRecordCodec.EncodeAll(record);
     }
 
     /// <summary>What Kestrel gets when the bytes arrive in pieces of this length.</summary>

@@ -25,7 +25,7 @@ internal sealed class RemotingCaller : IAsyncDisposable
         _client = new(
             options ?? new(),
             NullLoggerFactory.Instance,
-            [new Collector(RequestCode.CheckTransactionState, _received), new Collector(RequestCode.NotifyConsumerIdsChanged, _received)]
+            [Processor.Of(RequestCode.CheckTransactionState, Collect), Processor.Of(RequestCode.NotifyConsumerIdsChanged, Collect)]
         );
     }
 
@@ -98,18 +98,9 @@ internal sealed class RemotingCaller : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    private sealed class Collector(int code, ChannelWriter<RemotingCommand> received) : IRequestProcessor
+    private RemotingCommand? Collect(RemotingCommand request)
     {
-        public int Code => code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        )
-        {
-            received.TryWrite(request);
-            return default;
-        }
+        _received.Writer.TryWrite(request);
+        return null;
     }
 }

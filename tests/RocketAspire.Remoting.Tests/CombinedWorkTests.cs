@@ -61,7 +61,7 @@ public sealed class CombinedWorkTests
     public async Task A_processor_that_keeps_bodies_finds_them_as_they_were()
     {
         var kept = new List<ReadOnlyMemory<byte>>();
-        await using var loopback = await Loopback.StartAsync([new Processor(Combining, request =>
+        await using var loopback = await Loopback.StartAsync([Processor.Of(Combining, request =>
         {
             kept.Add(request.Body);
             return request.CreateResponse(ResponseCode.Success);

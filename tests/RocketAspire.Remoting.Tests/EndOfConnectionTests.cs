@@ -14,7 +14,7 @@ public sealed class EndOfConnectionTests
     {
         var clock = new ManualTimeProvider();
         await using var loop = await Loopback.StartAsync(
-            [new Processor(1, static (_, _, _) => default), new Processor(2, static request => request.CreateResponse(0))],
+            [Processor.Of(1, static (_, _, _) => default), Processor.Of(2, static request => request.CreateResponse(0))],
             client: new() { Time = clock });
         var connection = await loop.Client.ConnectAsync(loop.Address, Loopback.Long, Ct);
 
@@ -32,7 +32,7 @@ public sealed class EndOfConnectionTests
     public async Task Calls_time_out_each_at_its_own_time()
     {
         var clock = new ManualTimeProvider();
-        await using var loop = await Loopback.StartAsync([new Processor(1, static (_, _, _) => default)], client: new() { Time = clock });
+        await using var loop = await Loopback.StartAsync([Processor.Of(1, static (_, _, _) => default)], client: new() { Time = clock });
         var connection = await loop.Client.ConnectAsync(loop.Address, Loopback.Long, Ct);
 
         var calls = new[] { 5, 1, 3 }
@@ -52,8 +52,8 @@ public sealed class EndOfConnectionTests
     public async Task Losing_the_connection_fails_everything_that_waits_at_once()
     {
         await using var loop = await Loopback.StartAsync([
-            new Processor(1, static (_, _, _) => default),
-            new Processor(2, static (connection, _, _) =>
+            Processor.Of(1, static (_, _, _) => default),
+            Processor.Of(2, static (connection, _, _) =>
             {
                 connection.Close();
                 return default;
@@ -89,7 +89,7 @@ public sealed class EndOfConnectionTests
         var cancelled = new TaskCompletionSource();
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, async (_, _, ct) =>
+            Processor.Of(1, async (_, _, ct) =>
             {
                 await Task.Delay(Timeout.Infinite, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancelled.SetResult();
@@ -180,7 +180,7 @@ public sealed class EndOfConnectionTests
         var gate = new TaskCompletionSource();
         var loop = await Loopback.StartAsync(
         [
-            new Processor(1, async (_, request, _) =>
+            Processor.Of(1, async (_, request, _) =>
             {
                 await gate.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
                 return request.CreateResponse(0, "done");
@@ -201,7 +201,7 @@ public sealed class EndOfConnectionTests
     public async Task A_stop_waits_no_longer_than_its_grace()
     {
         var loop = await Loopback.StartAsync(
-            [new Processor(1, static async (_, _, _) =>
+            [Processor.Of(1, static async (_, _, _) =>
             {
                 await Task.Delay(Timeout.Infinite);
                 return null;
@@ -306,7 +306,7 @@ public sealed class EndOfConnectionTests
     public void Two_processors_for_one_code_are_refused()
     {
         var e = Assert.Throws<ArgumentException>(() => new RequestDispatcher(
-            [new Processor(1, static _ => null), new Processor(1, static _ => null)], NullLogger.Instance));
+            [Processor.Of(1, static _ => null), Processor.Of(1, static _ => null)], NullLogger.Instance));
 
         Assert.Contains("request code 1 is served by both", e.Message);
     }

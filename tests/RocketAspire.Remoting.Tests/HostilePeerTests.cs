@@ -99,7 +99,7 @@ public sealed class HostilePeerTests
         var done = 0;
         var body = new byte[64 * 1024];
         await using var loop = await Loopback.StartAsync(
-            [new Processor(1, request =>
+            [Processor.Of(1, request =>
             {
                 Interlocked.Increment(ref done);
                 return request.CreateResponse(0, body: body);
@@ -127,7 +127,7 @@ public sealed class HostilePeerTests
     {
         RemotingConnection? seen = null;
         await using var loop = await Loopback.StartAsync(
-            [new Processor(1, (connection, _, _) =>
+            [Processor.Of(1, (connection, _, _) =>
             {
                 seen = connection;
                 return default;
@@ -151,7 +151,7 @@ public sealed class HostilePeerTests
         var gate = new TaskCompletionSource();
         var started = 0;
         await using var loop = await Loopback.StartAsync(
-            [new Processor(1, async (_, request, _) =>
+            [Processor.Of(1, async (_, request, _) =>
             {
                 Interlocked.Increment(ref started);
                 await gate.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);

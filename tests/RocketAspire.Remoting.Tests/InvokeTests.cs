@@ -40,7 +40,7 @@ public sealed class InvokeTests
     public async Task An_answer_too_large_for_a_frame_becomes_an_error_answer()
     {
         await using var loop = await Loopback.StartAsync([
-            new Processor(1, static request => request.CreateResponse(0, body: new byte[RemotingFrame.MaxLength])),
+            Processor.Of(1, static request => request.CreateResponse(0, body: new byte[RemotingFrame.MaxLength])),
         ]);
 
         var answer = await loop.InvokeAsync(RemotingCommand.CreateRequest(1));
@@ -68,12 +68,12 @@ public sealed class InvokeTests
         var gate = new TaskCompletionSource();
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, async (_, request, _) =>
+            Processor.Of(1, async (_, request, _) =>
             {
                 await gate.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
                 return request.CreateResponse(0, "slow");
             }),
-            new Processor(2, static request => request.CreateResponse(0, "fast")),
+            Processor.Of(2, static request => request.CreateResponse(0, "fast")),
         ]);
 
         var slow = loop.InvokeAsync(RemotingCommand.CreateRequest(1)).AsTask();
@@ -106,7 +106,7 @@ public sealed class InvokeTests
     {
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, async (_, _, _) =>
+            Processor.Of(1, async (_, _, _) =>
             {
                 if (!beforeFirstAwait) await Task.Yield();
                 throw new InvalidOperationException("first\nsecond");
@@ -125,12 +125,12 @@ public sealed class InvokeTests
         var seen = new TaskCompletionSource<int>();
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, request =>
+            Processor.Of(1, request =>
             {
                 seen.SetResult(request.Body.Length);
                 return request.CreateResponse(0);
             }),
-            new Processor(2, static request => request.CreateResponse(0)),
+            Processor.Of(2, static request => request.CreateResponse(0)),
         ]);
 
         await loop.Client.SendOnewayAsync(loop.Address, RemotingCommand.CreateRequest(1, body: new byte[3]), Loopback.Long, Ct);
@@ -145,7 +145,7 @@ public sealed class InvokeTests
         var held = new TaskCompletionSource<(RemotingConnection Connection, RemotingCommand Request)>();
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, (connection, request, _) =>
+            Processor.Of(1, (connection, request, _) =>
             {
                 held.SetResult((connection, request));
                 return default;
@@ -164,13 +164,13 @@ public sealed class InvokeTests
     {
         await using var loop = await Loopback.StartAsync(
             [
-                new Processor(1, static async (connection, request, ct) =>
+                Processor.Of(1, static async (connection, request, ct) =>
                 {
                     var told = await connection.InvokeAsync(RemotingCommand.CreateRequest(2), Loopback.Long, ct);
                     return request.CreateResponse(0, "client said " + told.Remark);
                 }),
             ],
-            callbacks: [new Processor(2, static request => request.CreateResponse(0, "hi"))]);
+            callbacks: [Processor.Of(2, static request => request.CreateResponse(0, "hi"))]);
 
         Assert.Equal("client said hi", (await loop.InvokeAsync(RemotingCommand.CreateRequest(1))).Remark);
     }
@@ -194,7 +194,7 @@ public sealed class InvokeTests
         RemotingConnection? seen = null;
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, (connection, request, _) =>
+            Processor.Of(1, (connection, request, _) =>
             {
                 seen = connection;
                 return new(request.CreateResponse(0));
@@ -214,7 +214,7 @@ public sealed class InvokeTests
     public async Task A_peer_on_a_listener_for_all_addresses_shows_as_IPv4()
     {
         RemotingConnection? seen = null;
-        var dispatcher = new RequestDispatcher([new Processor(1, (connection, request, _) =>
+        var dispatcher = new RequestDispatcher([Processor.Of(1, (connection, request, _) =>
                 {
                     seen = connection;
                     return new(request.CreateResponse(0));
@@ -239,7 +239,7 @@ public sealed class InvokeTests
         RemotingConnection? seen = null;
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, (connection, request, _) =>
+            Processor.Of(1, (connection, request, _) =>
             {
                 seen = connection;
                 return new(request.CreateResponse(0, connection.GetOrAddTag(static () => new Version(1, 2)).ToString()));
@@ -258,12 +258,12 @@ public sealed class InvokeTests
         var seen = 0;
         await using var loop = await Loopback.StartAsync(
         [
-            new Processor(1, (_, _, _) =>
+            Processor.Of(1, (_, _, _) =>
             {
                 Interlocked.Increment(ref seen);
                 return default;
             }),
-            new Processor(2, static request => request.CreateResponse(0)),
+            Processor.Of(2, static request => request.CreateResponse(0)),
         ]);
         using var cancel = new CancellationTokenSource();
 

@@ -33,7 +33,7 @@ internal sealed class Loopback : IAsyncDisposable
         IEnumerable<IRequestProcessor>? callbacks = null)
     {
         var dispatcher = new RequestDispatcher(
-            processors ?? [new Processor(Echo, static request => request.CreateResponse(ResponseCode.Success, body: request.Body))],
+            processors ?? [Processor.Of(Echo, static request => request.CreateResponse(ResponseCode.Success, body: request.Body))],
             NullLogger.Instance
         );
         var started = await RemotingServer.StartAsync(
@@ -54,28 +54,4 @@ internal sealed class Loopback : IAsyncDisposable
         await Client.DisposeAsync();
         await Server.DisposeAsync();
     }
-}
-
-internal sealed class Processor : IRequestProcessor
-{
-    private readonly Func<RemotingConnection, RemotingCommand, CancellationToken, ValueTask<RemotingCommand?>> _process;
-
-    public Processor(int code, Func<RemotingConnection, RemotingCommand, CancellationToken, ValueTask<RemotingCommand?>> process)
-    {
-        Code = code;
-        _process = process;
-    }
-
-    public Processor(int code, Func<RemotingCommand, RemotingCommand?> process)
-        : this(code, (_, request, _) => new(process(request)))
-    {
-    }
-
-    public int Code { get; }
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    ) => _process(connection, request, cancellationToken);
 }

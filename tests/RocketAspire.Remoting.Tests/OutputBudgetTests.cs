@@ -57,7 +57,7 @@ public sealed class OutputBudgetTests
         var answered = 0;
         var body = new byte[AnswerBytes];
         var budget = new OutputBudget(BudgetBytes);
-        await using var loop = await StartAsync(budget, new Processor(Counted, request =>
+        await using var loop = await StartAsync(budget, Processor.Of(Counted, request =>
         {
             Interlocked.Increment(ref answered);
             return request.CreateResponse(ResponseCode.Success, body: body);
@@ -80,7 +80,7 @@ public sealed class OutputBudgetTests
     {
         var budget = new OutputBudget(BudgetBytes);
         var pushed = new List<RemotingConnection>();
-        await using var loop = await StartAsync(budget, new Processor(Push, (connection, request, _) =>
+        await using var loop = await StartAsync(budget, Processor.Of(Push, (connection, request, _) =>
         {
             lock (pushed) pushed.Add(connection);
             return new(request.CreateResponse(ResponseCode.Success));
@@ -120,8 +120,8 @@ public sealed class OutputBudgetTests
         var body = new byte[AnswerBytes];
         return Loopback.StartAsync(
             [
-                new Processor(Big, request => request.CreateResponse(ResponseCode.Success, body: body)),
-                new Processor(Loopback.Echo, static request => request.CreateResponse(ResponseCode.Success, body: request.Body)),
+                Processor.Of(Big, request => request.CreateResponse(ResponseCode.Success, body: body)),
+                Processor.Of(Loopback.Echo, static request => request.CreateResponse(ResponseCode.Success, body: request.Body)),
                 .. more,
             ],
             new RemotingServerOptions { OutputBudget = budget });

@@ -318,7 +318,7 @@ public sealed class TlsTests : IAsyncDisposable
         return server.BoundEndpoints[0].ToString();
     }
 
-    private static Processor Echo => new(1, static request => request.CreateResponse(ResponseCode.Success, body: request.Body));
+    private static Processor Echo => Processor.Of(1, static request => request.CreateResponse(ResponseCode.Success, body: request.Body));
 
     private sealed class TestRoot
     {

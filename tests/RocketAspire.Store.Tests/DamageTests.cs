@@ -10,6 +10,8 @@ public sealed class DamageTests
     private const string MarkersFile = "/store/consumequeue/RMQ_SYS_ROCKETASPIRE_TERM/0/00000000000000000000";
     private const string TermsFilePath = "/store/rocketaspire.terms";
 
+    private readonly PowerLossDevice _device = new();
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -82,9 +84,8 @@ public sealed class DamageTests
     [InlineData(true, false, true)]
     public async Task Terms_outlive_damage_to_a_marker_or_its_queue_or_the_file_that_keeps_them(bool marker, bool queue, bool file)
     {
-        var device = new PowerLossDevice();
         AppendResult seven;
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             store.AppendTermMarker(3);
             await store.StoreAsync(Message("one"));
@@ -93,11 +94,11 @@ public sealed class DamageTests
             await store.SeesAsync(2);
         }
 
-        if (marker) Change(device, FirstLogFile, seven.PhysicalOffset + 91);
+        if (marker) Change(_device, FirstLogFile, seven.PhysicalOffset + 91);
         // The offset's low byte: it leads to another record, whose body begins with other numbers.
-        if (queue) Change(device, MarkersFile, 27);
-        if (file) Change(device, TermsFilePath, 0);
-        await using var again = await OpenAsync(device);
+        if (queue) Change(_device, MarkersFile, 27);
+        if (file) Change(_device, TermsFilePath, 0);
+        await using var again = await OpenAsync(_device);
         Assert.Equal([new TermEntry(3, 0), new TermEntry(7, seven.PhysicalOffset)], again.Terms.Entries);
     }
 
@@ -128,25 +129,24 @@ public sealed class DamageTests
     [Fact]
     public async Task An_outdated_copy_of_the_terms_adds_no_term_that_was_cut()
     {
-        var device = new PowerLossDevice();
         byte[] outdated;
         AppendResult seven;
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             store.AppendTermMarker(3);
             seven = store.AppendTermMarker(7);
         }
 
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
-            outdated = device.Content(TermsFilePath)!;
+            outdated = _device.Content(TermsFilePath)!;
             await store.TruncateAsync(seven.PhysicalOffset);
             await store.StoreAsync(Message("one"));
         }
 
-        using (var copy = device.Open(TermsFilePath + ".bak", create: false)) copy.Write(0, outdated);
-        Change(device, TermsFilePath, 0);
-        await using var again = await OpenAsync(device);
+        using (var copy = _device.Open(TermsFilePath + ".bak", create: false)) copy.Write(0, outdated);
+        Change(_device, TermsFilePath, 0);
+        await using var again = await OpenAsync(_device);
         Assert.Equal([new TermEntry(3, 0)], again.Terms.Entries);
     }
 
@@ -155,9 +155,8 @@ public sealed class DamageTests
     [InlineData(true)]
     public async Task Terms_whose_markers_are_deleted_live_in_the_copy_or_the_store_does_not_open(bool both)
     {
-        var device = new PowerLossDevice();
         IReadOnlyList<TermEntry> terms;
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             store.AppendTermMarker(3);
             for (var i = 0; i < 20; i++) await store.StoreAsync(Message(new string('x', 900)));
@@ -166,16 +165,16 @@ public sealed class DamageTests
             terms = store.Terms.Entries;
         }
 
-        Change(device, TermsFilePath, 0);
+        Change(_device, TermsFilePath, 0);
         if (both)
         {
-            Change(device, TermsFilePath + ".bak", 0);
-            var e = await Assert.ThrowsAsync<StoreException>(() => OpenAsync(device));
+            Change(_device, TermsFilePath + ".bak", 0);
+            var e = await Assert.ThrowsAsync<StoreException>(() => OpenAsync(_device));
             Assert.Contains(Path.GetFullPath(TermsFilePath), e.Message, StringComparison.Ordinal);
             return;
         }
 
-        await using var again = await OpenAsync(device);
+        await using var again = await OpenAsync(_device);
         Assert.Equal(terms, again.Terms.Entries);
         Assert.Equal(3, again.Terms.Entries[0].Term);
     }
@@ -183,15 +182,14 @@ public sealed class DamageTests
     [Fact]
     public async Task With_other_copies_a_damaged_message_ends_a_read_until_it_is_mended()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await store.StoreAsync(Message("one"));
         var second = await store.StoreAsync(Message("two"));
         await store.StoreAsync(Message("three"));
         await store.SeesAsync(3);
         var sound = new byte[second.EndOffset - second.PhysicalOffset];
         Assert.Equal(sound.Length, store.ReadRaw(second.PhysicalOffset, sound));
-        Change(device, FirstLogFile, second.PhysicalOffset + 90);
+        Change(_device, FirstLogFile, second.PhysicalOffset + 90);
 
         var asked = new List<long>();
         store.Repair.AddSource(at =>

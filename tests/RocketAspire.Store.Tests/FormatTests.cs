@@ -57,8 +57,7 @@ public sealed class FormatTests
     {
         var record = Message("m");
         record.QueueOffset = 10;
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
+        var bytes = MessageRecordCodec.EncodeAll(record);
         await using var store = await OpenAsync(_device);
         store.AppendRaw(0, bytes);
         await store.SeesAsync(11);
@@ -151,9 +150,7 @@ public sealed class FormatTests
         record.QueueOffset = queueOffset;
         record.PhysicalOffset = physicalOffset;
         record.StoreTimestamp = 2_000_000;
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
-        return bytes;
+        return MessageRecordCodec.EncodeAll(record);
     }
 
     private static byte[] Entry(long physicalOffset, int size) => [.. Int64(physicalOffset), .. Int64(size).AsSpan(4), .. Int64(0)];

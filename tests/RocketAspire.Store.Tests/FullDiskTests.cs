@@ -10,6 +10,8 @@ public sealed class FullDiskTests
 {
     private readonly ManualTimeProvider _time = new();
 
+    private readonly PowerLossDevice _device = new();
+
     [Theory]
     [InlineData("index")]
     [InlineData("consumequeue")]
@@ -17,19 +19,18 @@ public sealed class FullDiskTests
     [InlineData("checkpoint")]
     public async Task A_quiet_queue_keeps_its_end_after_a_checkpoint_found_no_room(string full)
     {
-        var device = new PowerLossDevice();
-        await using (var store = await OpenAsync(device, time: _time))
+        await using (var store = await OpenAsync(_device, time: _time))
         {
             await SendAsync(store, "Quiet", 2);
-            device.IsFullFor = path => path.Contains(full, StringComparison.Ordinal);
+            _device.IsFullFor = path => path.Contains(full, StringComparison.Ordinal);
             _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
-            device.IsFullFor = null;
+            _device.IsFullFor = null;
             await SendAsync(store, "Quiet", 3);
             await SendAsync(store, "Busy", 100);
             Assert.True(await store.DeleteBeforeAsync(store.MaxPhysicalOffset) > 0);
         }
 
-        await using var again = await OpenAsync(device);
+        await using var again = await OpenAsync(_device);
         Assert.False(again.OpenedAfterUncleanStop);
         Assert.Equal(5, again.AppendOk(Message("next", "Quiet")).QueueOffset);
     }
@@ -37,19 +38,18 @@ public sealed class FullDiskTests
     [Fact]
     public async Task A_store_keeps_its_queues_when_retention_found_no_room_for_the_restart_point()
     {
-        var device = new PowerLossDevice();
-        await using (var store = await OpenAsync(device, time: _time))
+        await using (var store = await OpenAsync(_device, time: _time))
         {
             await SendAsync(store, "Quiet", 3);
             await SendAsync(store, "Busy", 100);
             _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
-            device.IsFullFor = static _ => true;
+            _device.IsFullFor = static _ => true;
             Assert.True(await store.DeleteBeforeAsync(Options.CommitLogFileSizeBytes) > 0);
         }
 
-        await using var again = await OpenAsync(device);
+        await using var again = await OpenAsync(_device);
 
-        device.IsFullFor = null;
+        _device.IsFullFor = null;
         Assert.Equal(3, again.AppendOk(Message("next", "Quiet")).QueueOffset);
     }
 
@@ -57,16 +57,15 @@ public sealed class FullDiskTests
     public async Task Entries_that_a_checkpoint_writes_first_when_there_is_room_again_become_readable()
     {
         const int Count = 300;
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, time: _time);
+        await using var store = await OpenAsync(_device, time: _time);
         await SendAsync(store, "T", 1);
-        device.IsFullFor = static path => path.Contains("consumequeue", StringComparison.Ordinal);
+        _device.IsFullFor = static path => path.Contains("consumequeue", StringComparison.Ordinal);
         for (var i = 1; i < Count; i++) await store.StoreAsync(Message("m"));
         store.CatchUp();
         var readable = store.QueueBounds("T", 0).Max;
         Assert.InRange(readable, 1, Count - 1);
 
-        device.IsFullFor = null;
+        _device.IsFullFor = null;
         _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
         store.CatchUp();
 
@@ -76,17 +75,16 @@ public sealed class FullDiskTests
     [Fact]
     public async Task Retention_keeps_the_log_that_unwritten_queue_entries_need_while_it_can_free_older_files()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, time: _time);
+        await using var store = await OpenAsync(_device, time: _time);
         await SendAsync(store, "Busy", 100);
         _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
         await SendAsync(store, "Quiet", 3);
         await SendAsync(store, "Busy", 100);
-        device.IsFullFor = static path => path.Contains("Quiet", StringComparison.Ordinal);
+        _device.IsFullFor = static path => path.Contains("Quiet", StringComparison.Ordinal);
 
         Assert.True(await store.DeleteBeforeAsync(store.MaxPhysicalOffset) > 0);
 
-        var killed = device.ProcessKilled();
+        var killed = _device.ProcessKilled();
         killed.IsFullFor = null;
         await using var again = await OpenAsync(killed);
         Assert.Equal(3, again.AppendOk(Message("next", "Quiet")).QueueOffset);
@@ -95,18 +93,17 @@ public sealed class FullDiskTests
     [Fact]
     public async Task Retention_stops_when_a_deleted_file_made_no_room_for_the_queues_and_goes_on_when_they_have_it()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, time: _time);
+        await using var store = await OpenAsync(_device, time: _time);
         await SendAsync(store, "Busy", 100);
         await SendAsync(store, "Quiet", 3);
         await SendAsync(store, "Busy", 100);
-        device.IsFullFor = static path => path.Contains("Quiet", StringComparison.Ordinal);
+        _device.IsFullFor = static path => path.Contains("Quiet", StringComparison.Ordinal);
         var size = Options.CommitLogFileSizeBytes;
 
         Assert.Equal(size, await store.DeleteBeforeAsync(size));
         Assert.Equal(size, await store.DeleteBeforeAsync(2 * size));
 
-        device.IsFullFor = null;
+        _device.IsFullFor = null;
         Assert.Equal(2 * size, await store.DeleteBeforeAsync(2 * size));
     }
 
@@ -136,13 +133,12 @@ public sealed class FullDiskTests
     [Fact]
     public async Task Keys_that_found_no_room_are_entered_when_there_is_room_again()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device, Options with { IndexEntries = 10 }, _time);
-        device.IsFullFor = static path => path.Contains("index", StringComparison.Ordinal);
+        await using var store = await OpenAsync(_device, Options with { IndexEntries = 10 }, _time);
+        _device.IsFullFor = static path => path.Contains("index", StringComparison.Ordinal);
         await SendAsync(store, "T", 25);
         Assert.InRange(store.Queries.FindByKey("T", "k", 100, 0, long.MaxValue).Count, 0, 10);
 
-        device.IsFullFor = null;
+        _device.IsFullFor = null;
         _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
         await SendAsync(store, "T", 1);
 

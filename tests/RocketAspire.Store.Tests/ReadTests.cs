@@ -7,6 +7,8 @@ namespace RocketAspire.Store.Tests;
 
 public sealed class ReadTests
 {
+    private readonly PowerLossDevice _device = new();
+
     [Fact]
     public async Task Offsets_outside_a_queue_get_Apaches_statuses()
     {
@@ -76,12 +78,11 @@ public sealed class ReadTests
     [Fact]
     public async Task With_sync_flush_nothing_is_seen_before_it_is_on_disk()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         await store.StoreAsync(Message("seen"));
         using var open = new ManualResetEventSlim();
         using var reached = new SemaphoreSlim(0);
-        device.BeforeFlush = path =>
+        _device.BeforeFlush = path =>
         {
             if (path != FirstLogFile) return;
             reached.Release();
@@ -102,9 +103,8 @@ public sealed class ReadTests
     [Fact]
     public async Task With_manual_confirmation_nothing_is_seen_before_it_is_confirmed()
     {
-        var device = new PowerLossDevice();
         var options = Options with { Confirm = ConfirmMode.Manual };
-        await using (var store = await OpenAsync(device, options))
+        await using (var store = await OpenAsync(_device, options))
         {
             var first = await store.StoreAsync(Message("one"));
             await store.StoreAsync(Message("two"));
@@ -115,7 +115,7 @@ public sealed class ReadTests
             Assert.Null(store.ReadRecord(first.EndOffset));
         }
 
-        await using var again = await OpenAsync(device, options);
+        await using var again = await OpenAsync(_device, options);
         Assert.Equal((0L, 1L), again.QueueBounds("T", 0));
         // The unconfirmed message still counts for the next offset.
         Assert.Equal(2, again.AppendOk(Message("three")).QueueOffset);
@@ -143,8 +143,7 @@ public sealed class ReadTests
     [Fact]
     public async Task A_scheduled_message_is_queued_with_its_delivery_time()
     {
-        var device = new PowerLossDevice();
-        await using var store = await OpenAsync(device);
+        await using var store = await OpenAsync(_device);
         var due = new List<long>();
         store.Arrived += a => due.Add(a.TagsCode);
 
@@ -185,9 +184,8 @@ public sealed class ReadTests
     [Fact]
     public async Task Keys_are_found_newest_first_over_several_index_files_and_after_a_restart()
     {
-        var device = new PowerLossDevice();
         var offsets = new List<long>();
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             for (var i = 0; i < 50; i++)
                 offsets.Add((await store.StoreAsync(Message($"m{i}", keys: $"k{i % 5} other", uniqKey: $"u{i}"))).PhysicalOffset);
@@ -195,8 +193,8 @@ public sealed class ReadTests
             AssertKeys(store, offsets);
         }
 
-        Assert.True(device.Paths().Count(p => p.StartsWith("/store/index/", StringComparison.Ordinal)) > 5);
-        await using var again = await OpenAsync(device);
+        Assert.True(_device.Paths().Count(p => p.StartsWith("/store/index/", StringComparison.Ordinal)) > 5);
+        await using var again = await OpenAsync(_device);
         AssertKeys(again, offsets);
     }
 

@@ -7,22 +7,23 @@ namespace RocketAspire.Store.Tests;
 
 public sealed class RecoveryTests
 {
+    private readonly PowerLossDevice _device = new();
+
     [Fact]
     public async Task An_orderly_stop_leaves_all_and_no_abort_file()
     {
-        var device = new PowerLossDevice();
         string picture;
-        await using (var store = await OpenAsync(device))
+        await using (var store = await OpenAsync(_device))
         {
             Assert.True(store.WasEmpty);
-            Assert.True(device.FileExists("/store/abort"));
+            Assert.True(_device.FileExists("/store/abort"));
             for (var i = 0; i < 40; i++) await store.StoreAsync(Message($"m{i}", queueId: i % 3, keys: "k"));
             for (var queue = 0; queue < 3; queue++) await store.SeesAsync(queue == 0 ? 14 : 13, queueId: queue);
             picture = store.Picture();
         }
 
-        Assert.False(device.FileExists("/store/abort"));
-        await using var again = await OpenAsync(device.PowerCycle());
+        Assert.False(_device.FileExists("/store/abort"));
+        await using var again = await OpenAsync(_device.PowerCycle());
         Assert.False(again.OpenedAfterUncleanStop || again.OpenedAfterMachineStop || again.WasEmpty);
         Assert.Equal(picture, again.Picture());
         Assert.Equal(14, again.AppendOk(Message("next")).QueueOffset);
@@ -35,10 +36,9 @@ public sealed class RecoveryTests
     [InlineData(4)]
     public async Task Zeros_in_a_property_survive_a_crash_and_a_further_zero_is_a_torn_write(int lostFromEnd)
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         var stored = await store.StoreAsync(Message("odd", tags: "\0a\0"));
-        var killed = device.ProcessKilled();
+        var killed = _device.ProcessKilled();
         await store.DisposeAsync();
         using (var file = killed.Open(FirstLogFile, create: false)) file.Write(stored.EndOffset - lostFromEnd, new byte[1]);
 
@@ -50,11 +50,10 @@ public sealed class RecoveryTests
     [Fact]
     public async Task Torn_tail_is_cut_and_log_stays_writable()
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         await store.StoreAsync(Message("whole"));
         var torn = await store.StoreAsync(Message("torn", tags: "A", uniqKey: "u"));
-        var killed = device.ProcessKilled();
+        var killed = _device.ProcessKilled();
         await store.DisposeAsync();
         var record = killed.Content(FirstLogFile)!.AsSpan((int)torn.PhysicalOffset, (int)(torn.EndOffset - torn.PhysicalOffset)).ToArray();
         for (var left = 0; left < record.Length; left++)
@@ -88,12 +87,11 @@ public sealed class RecoveryTests
     [Fact]
     public async Task Stale_records_behind_the_cut_never_come_back()
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         var first = await store.StoreAsync(Message("a-1"));
         await store.StoreAsync(Message("a-2"));
         await store.StoreAsync(Message("a-3"));
-        var disk = device.ProcessKilled();
+        var disk = _device.ProcessKilled();
         await store.DisposeAsync();
         using (var file = disk.Open(FirstLogFile, create: false)) file.Write(first.EndOffset + 90, [0xEE]);
 
@@ -171,17 +169,16 @@ public sealed class RecoveryTests
     [Fact]
     public async Task A_machine_stop_is_told_from_a_killed_process_by_the_boot_id()
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         await store.StoreAsync(Message("one"));
-        var disk = device.ProcessKilled();
+        var disk = _device.ProcessKilled();
         await store.DisposeAsync();
 
         await using (var killed = await OpenAsync(disk.ProcessKilled()))
             Assert.True(killed is { OpenedAfterUncleanStop: true, OpenedAfterMachineStop: false });
         await using (var stopped = await OpenAsync(disk.ProcessKilled(), Options with { BootId = static () => "boot-2" }))
             Assert.True(stopped is { OpenedAfterUncleanStop: true, OpenedAfterMachineStop: true });
-        await using (var orderly = await OpenAsync(device, Options with { BootId = static () => "boot-2" }))
+        await using (var orderly = await OpenAsync(_device, Options with { BootId = static () => "boot-2" }))
             Assert.True(orderly is { OpenedAfterUncleanStop: false, OpenedAfterMachineStop: false });
     }
 
@@ -205,14 +202,13 @@ public sealed class RecoveryTests
         // Larger than the room for properties that a record has beside the limit.
         var large = new string('x', 100_000);
         var options = Options with { CommitLogFileSizeBytes = 1 << 20, MaxMessageSizeBytes = large.Length };
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device, options);
+        var store = await OpenAsync(_device, options);
         await store.StoreAsync(Message(large));
         await store.StoreAsync(Message("small"));
-        var killed = device.ProcessKilled();
+        var killed = _device.ProcessKilled();
         await store.DisposeAsync();
 
-        foreach (var disk in (PowerLossDevice[])[device, killed])
+        foreach (var disk in (PowerLossDevice[])[_device, killed])
         {
             await using var again = await OpenAsync(disk, options with { MaxMessageSizeBytes = 100 });
             Assert.Equal([large, "small"], again.Bodies());
@@ -235,16 +231,15 @@ public sealed class RecoveryTests
     [Fact]
     public async Task Terms_are_found_again_after_any_stop()
     {
-        var device = new PowerLossDevice();
-        var store = await OpenAsync(device);
+        var store = await OpenAsync(_device);
         store.AppendTermMarker(3);
         await store.StoreAsync(Message("one"));
         var seven = store.AppendTermMarker(7);
         Assert.True(await store.WaitFlushedAsync(seven.EndOffset, TimeSpan.FromSeconds(20), Ct));
-        var killed = device.ProcessKilled();
+        var killed = _device.ProcessKilled();
         await store.DisposeAsync();
 
-        foreach (var disk in (PowerLossDevice[])[killed, device])
+        foreach (var disk in (PowerLossDevice[])[killed, _device])
         {
             await using var again = await OpenAsync(disk);
             Assert.Equal([new TermEntry(3, 0), new TermEntry(7, seven.PhysicalOffset)], again.Terms.Entries);

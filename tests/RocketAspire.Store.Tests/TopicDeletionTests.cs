@@ -195,8 +195,7 @@ public sealed class TopicDeletionTests
     {
         var record = Message(body);
         (record.QueueOffset, record.PhysicalOffset, record.StoreTimestamp) = (queueOffset, store.MaxPhysicalOffset, 1);
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
+        var bytes = MessageRecordCodec.EncodeAll(record);
         store.AppendRaw(record.PhysicalOffset, bytes);
     }
 

@@ -10,7 +10,7 @@ using RocketAspire.Tool.Tests.Deployments;
 namespace RocketAspire.Tool.Long.Tests;
 
 /// <summary><c>rocketmq drill</c> on imitations of releases, whose replicas copy offsets slowly or never.</summary>
-public sealed class ReleaseDrillTests
+public sealed class ReleaseDrillTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData("dledger")]
@@ -30,9 +30,8 @@ public sealed class ReleaseDrillTests
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.5" }, Ct);
         await EngineReplicationTests.ConsumeAsync(server);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server) { FailingStarts = 1 };
+        await EngineDeployment.RecordAsync(server, Folder);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server) { FailingStarts = 1 };
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
         var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
 
@@ -50,9 +49,8 @@ public sealed class ReleaseDrillTests
         await server.CreateTopicAsync("Orders", 1, Ct);
         await server.CreateGroupAsync("Billing", cancellationToken: Ct);
         var addresses = server.Brokers.ToDictionary(static one => one.Name, static one => one.Address);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        await EngineDeployment.RecordAsync(server, Folder);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server);
         deployment.Stopped = _ => deployment.CommitAtSlaveAsync(1);
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
         await new MessageSender(cluster.Connection)
@@ -74,10 +72,9 @@ public sealed class ReleaseDrillTests
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 5, BehaveLike = "5.3" }, Ct);
         await server.WaitForLeaderAsync(cancellationToken: Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
+        await EngineDeployment.RecordAsync(server, Folder);
         await server.Brokers.First(static one => !one.IsMaster).KillAsync();
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server);
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
         var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
 

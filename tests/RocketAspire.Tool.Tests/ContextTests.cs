@@ -4,13 +4,9 @@ using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Tests;
 
-public sealed class ContextTests(SharedCluster cluster) : IDisposable
+public sealed class ContextTests(SharedCluster cluster) : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _settings = new();
-
     private RocketMQTestServer Server => cluster.Server;
-
-    public void Dispose() => _settings.Dispose();
 
     [Fact]
     public async Task Commands_use_the_current_context_unless_something_else_names_a_cluster()
@@ -38,7 +34,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     public async Task Only_the_user_may_read_the_file_and_a_broken_one_is_named()
     {
         await RunAsync("context", "add", "test", "-n", Server.ConnectionString);
-        var path = _settings["contexts.json"];
+        var path = Folder["contexts.json"];
         if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
         await File.WriteAllTextAsync(path, "{", Ct);
         (await RunAsync("topic", "list")).Failed(2, path);
@@ -51,7 +47,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     [InlineData("""{"contexts":{"old":null}}""")]
     public async Task A_file_without_contexts_takes_the_first_one(string content)
     {
-        File.WriteAllText(_settings["contexts.json"], content);
+        File.WriteAllText(Folder["contexts.json"], content);
         Assert.Equal(0, (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).ExitCode);
         Assert.Equal(0, (await RunAsync("topic", "list", "-c", "test")).ExitCode);
     }
@@ -59,7 +55,7 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
     [Fact]
     public async Task Saving_keeps_comments_and_leaves_a_file_with_a_mistake_alone()
     {
-        var path = _settings["contexts.json"];
+        var path = Folder["contexts.json"];
         var content = "{ \"contexts\": {\r\n// 生产\r\n\"live\": { \"nameServers\": \"127.0.0.1:1\", \"tsl\": true, } } }";
         File.WriteAllText(path, content, System.Text.Encoding.Unicode);
         (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).Failed(2, "line 3: the key contexts.live.tsl is unknown");
@@ -76,21 +72,21 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         var first = await AddAsync("first");
         var second = await AddAsync("second", "--secret-key", "given");
 
-        Assert.Null(new ContextFile(_settings.Path).Read().Current);
+        Assert.Null(new ContextFile(Folder.Path).Read().Current);
         Assert.Contains("rocketmq context use first", first.Output, StringComparison.Ordinal);
         Assert.Contains("doesn't keep ROCKETMQ_SECRET_KEY", first.Errors, StringComparison.Ordinal);
-        Assert.DoesNotContain("its-secret", File.ReadAllText(_settings["contexts.json"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("its-secret", File.ReadAllText(Folder["contexts.json"]), StringComparison.Ordinal);
         Assert.Equal((0, 0, ""), (first.ExitCode, second.ExitCode, second.Errors));
 
         Task<ToolRun> AddAsync(params string[] args) => ToolRun.OfAsync(
             host => host with
             {
-                SettingsFolder = _settings.Path,
+                SettingsFolder = Folder.Path,
                 IsTerminal = true,
                 Variable = static name => name == "ROCKETMQ_SECRET_KEY" ? "its-secret" : null,
             },
             ["context", "add", .. args, "-n", "127.0.0.1:1", "--access-key", "admin"]);
     }
 
-    private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = _settings.Path }, args);
+    private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = Folder.Path }, args);
 }

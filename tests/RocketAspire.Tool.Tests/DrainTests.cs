@@ -8,7 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary><c>broker drain</c> ends with 0 only when no message would be lost with the group.</summary>
-public sealed class DrainTests
+public sealed class DrainTests : TemporaryFolderCase
 {
     [Fact]
     public async Task A_topic_and_a_group_that_only_the_drained_broker_has_are_refused_or_copied_with_their_first_offsets()
@@ -44,16 +44,15 @@ public sealed class DrainTests
     public async Task A_drained_group_stays_closed_through_restarts_and_changes_until_the_drain_is_undone()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
-        using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["t.yml"], "topics:\n  - {name: Orders, queues: 3, permission: rw}\n  - name: Later\n", Ct);
+        await File.WriteAllTextAsync(Folder["t.yml"], "topics:\n  - {name: Orders, queues: 3, permission: rw}\n  - name: Later\n", Ct);
         await RunAsync(server, "topic create Orders --queues 1", "topic create Archive --queues 1 --permission r");
         Assert.Equal(0, (await DrainAsync(server, "--wait", "1m")).ExitCode);
         Assert.Equal("false", (await server.Admin.Brokers.GetConfigAsync(server.Broker.Address, Ct))["autoCreateTopicEnable"]);
         await server.Broker.StopAsync();
         await server.Broker.StartAsync(Ct);
         await RunAsync(server, "topic update Orders --permission rw --queues 2", "topic create New");
-        await ToolRun.DoneAsync(server, "apply", folder["t.yml"]);
-        await ToolRun.DoneAsync(server, "diff", folder["t.yml"]);
+        await ToolRun.DoneAsync(server, "apply", Folder["t.yml"]);
+        await ToolRun.DoneAsync(server, "diff", Folder["t.yml"]);
         Assert.DoesNotContain("RocketAspireDrained", (await ToolRun.DoneAsync(server, "export")).Output, StringComparison.Ordinal);
         foreach (var topic in (string[])["Orders", "New", "Later"]) Assert.Equal(["broker-b"], await WritersAsync(server, topic));
         (await ToolRun.OfAsync(server, "topic", "create", "Other", "--broker", "broker-a")).Failed(1, "drained", "--undo");
@@ -107,7 +106,6 @@ public sealed class DrainTests
     public async Task A_subscribed_group_without_offsets_keeps_the_group_until_it_is_named()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
-        using var folder = new TemporaryFolder();
         await RunAsync(server, "topic create Orders --queues 1 --broker broker-a", "group create billing", "message send Orders x",
             "offset set billing Orders --broker broker-a --queue 0 --offset 1 --yes");
         var options = new RocketMQConsumerOptions
@@ -116,7 +114,7 @@ public sealed class DrainTests
             Group = "caches",
             Subscriptions = [TopicSubscription.Tags("Orders")],
             MessageModel = MessageModel.Broadcasting,
-            OffsetFile = folder["offsets.json"],
+            OffsetFile = Folder["offsets.json"],
         };
         await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
         await Eventually.TrueAsync("the subscription", async () =>

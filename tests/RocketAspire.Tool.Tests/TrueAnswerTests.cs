@@ -9,7 +9,7 @@ using RocketAspire.Tool.Output;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>What the tool stores and shows is what the user and the cluster have.</summary>
-public sealed class TrueAnswerTests(SharedCluster cluster)
+public sealed class TrueAnswerTests(SharedCluster cluster) : TemporaryFolderCase
 {
     private RocketMQTestServer Server => cluster.Server;
 
@@ -24,9 +24,8 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     {
         var topic = $"Bytes{input}{isFile}";
         await Server.CreateTopicAsync(topic, 1, Ct);
-        using var folder = new TemporaryFolder();
-        await File.WriteAllBytesAsync(folder["body"], Convert.FromHexString(input), Ct);
-        await (isFile ? ToolRun.DoneAsync(Server, "message", "send", topic, "--file", folder["body"])
+        await File.WriteAllBytesAsync(Folder["body"], Convert.FromHexString(input), Ct);
+        await (isFile ? ToolRun.DoneAsync(Server, "message", "send", topic, "--file", Folder["body"])
             : ToolRun.PipedAsync(Server, Convert.FromHexString(input), "message", "send", topic));
         Assert.Equal(stored, Convert.ToHexStringLower(Assert.Single(await Server.GetMessagesAsync(topic, Ct)).Body.Span));
     }
@@ -223,7 +222,6 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     [Fact]
     public async Task A_variable_that_wins_over_the_context_is_named_and_so_is_the_changed_cluster()
     {
-        using var settings = new TemporaryFolder();
         await RunAsync("context", "add", "staging", "-n", "127.0.0.1:1");
         await RunAsync("context", "use", "staging");
         var created = await RunAsync("topic", "create", "Named", "-o", "json");
@@ -233,7 +231,7 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
         Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
             host => host with
             {
-                SettingsFolder = settings.Path,
+                SettingsFolder = Folder.Path,
                 Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString
                 : null
             }, args);

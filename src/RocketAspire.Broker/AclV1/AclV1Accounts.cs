@@ -7,12 +7,8 @@ using RocketAspire.Broker.Settings;
 namespace RocketAspire.Broker.AclV1;
 
 /// <summary>The accounts of <c>plain_acl.yml</c> for a node that isn't a broker: a proxy. Changed files count as at a broker.</summary>
-internal sealed class AclV1Accounts : IAsyncDisposable
+internal sealed class AclV1Accounts(AclV1Store store) : IAsyncDisposable
 {
-    private readonly AclV1Store _store;
-
-    private AclV1Accounts(AclV1Store store) => _store = store;
-
     /// <exception cref="InvalidDataException">A file can't be read; one line that names it.</exception>
     public static AclV1Accounts Open(AclOptions options, TimeProvider time, ILoggerFactory loggerFactory) =>
         new(AclV1Store.Open(options, time, loggerFactory.CreateLogger<AclV1Accounts>()));
@@ -32,7 +28,7 @@ internal sealed class AclV1Accounts : IAsyncDisposable
         ReadOnlyMemory<byte> signed,
         IEnumerable<(string Name, bool IsGroup, bool Publish, bool Subscribe)> needs
     ) =>
-        _store.Rules.Refuse(
+        store.Rules.Refuse(
             accessKey,
             remote,
             secretKey => signature is not null && IsSigned(secretKey, signature, signed.Span),
@@ -45,7 +41,7 @@ internal sealed class AclV1Accounts : IAsyncDisposable
             ]
         );
 
-    public ValueTask DisposeAsync() => _store.DisposeAsync();
+    public ValueTask DisposeAsync() => store.DisposeAsync();
 
     internal static bool IsSigned(string secretKey, string signature, ReadOnlySpan<byte> signed)
     {

@@ -55,13 +55,18 @@ internal static class AclV1Copy
         }
     }
 
-    /// <summary>A crash leaves the old content or the new one. The target gets the source's mode, because it holds secrets.</summary>
-    private static void Replace(string source, string target)
+    /// <summary>A crash leaves the old content or the new one. It holds secrets, so the target gets the mode of another file.</summary>
+    public static void Write(string target, ReadOnlySpan<byte> content, string modeOf)
     {
-        var content = EditedFile.ReadBytes(source);
-        using (var file = SystemFiles.Current.CreatePrivateFile(target + ".tmp", modeOf: source)) file.Write(content);
+        using (var file = SystemFiles.Current.CreatePrivateFile(target + ".tmp", modeOf))
+        {
+            file.Write(content);
+            file.Flush(flushToDisk: true);
+        }
         SystemFiles.Current.Replace(target + ".tmp", target);
     }
+
+    private static void Replace(string source, string target) => Write(target, EditedFile.ReadBytes(source), modeOf: source);
 
     private static bool IsDamaged(string path)
     {

@@ -1,6 +1,6 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Platform;
 using YamlDotNet.RepresentationModel;
 
 namespace RocketAspire.Broker.AclV1;
@@ -121,40 +121,26 @@ internal sealed class AclV1Store : IAsyncDisposable
         AclV1Yaml.PutVersion(root, AclV1Yaml.ReadVersion(root).Next(_time.GetUtcNow().ToUnixTimeMilliseconds()));
         // Checked before it is written: the next start would refuse a wrong file.
         var file = AclV1File.From(path, root);
-        lock (Saving) Save(path, AclV1Yaml.Write(root));
+        lock (Saving) Save(path, Encoding.UTF8.GetBytes(AclV1Yaml.Write(root)));
         _seen[path] = Stamp.Of(path);
         List<AclV1File> files = [.. _rules.Files.Select(old => old.Path == path ? file : old)];
         if (!files.Contains(file)) files.Add(file);
         Use(files);
     }
 
-    private static void Save(string path, string text)
+    private static void Save(string path, byte[] content)
     {
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            Replace(path, text, modeOf: path);
+            AclV1Copy.Write(path, content, modeOf: path);
             // As new as the file: an older copy could let a removed account in again.
-            Replace(AclV1Copy.PathFor(path), text, modeOf: path);
+            AclV1Copy.Write(AclV1Copy.PathFor(path), content, modeOf: path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new AclV1Exception(e.Message);
         }
-    }
-
-    /// <summary>The file holds secrets, so other users may read it only if they could before.</summary>
-    private static void Replace(string path, string text, string modeOf)
-    {
-        var temporary = path + ".tmp";
-        using (var writer = new StreamWriter(SystemFiles.Current.CreatePrivateFile(temporary, modeOf)))
-        {
-            writer.Write(text);
-            writer.Flush();
-            ((FileStream)writer.BaseStream).Flush(flushToDisk: true);
-        }
-
-        SystemFiles.Current.Replace(temporary, path);
     }
 
     private void Look()

@@ -17,23 +17,12 @@ internal enum AclV2Actions : byte
     All = Pub | Sub | Create | Update | Delete | Get | List,
 }
 
-internal sealed class AclV2Entry
+internal sealed class AclV2Entry(PolicyEntryInfo info, AclV2Resource resource, AclV2Actions actions, IPNetwork[] sources)
 {
-    private readonly AclV2Actions _actions;
-    private readonly IPNetwork[] _sources;
-
-    private AclV2Entry(PolicyEntryInfo info, AclV2Resource resource, AclV2Actions actions, IPNetwork[] sources)
-    {
-        Info = info;
-        Resource = resource;
-        _actions = actions;
-        _sources = sources;
-    }
-
     /// <summary>The form in which it is stored and sent to tools.</summary>
-    public PolicyEntryInfo Info { get; }
+    public PolicyEntryInfo Info { get; } = info;
 
-    public AclV2Resource Resource { get; }
+    public AclV2Resource Resource { get; } = resource;
 
     public bool Denies => Info.Decision == AclInfo.Deny;
 
@@ -83,8 +72,8 @@ internal sealed class AclV2Entry
     /// <param name="remote">The client's address; an IPv4 address is not mapped to IPv6.</param>
     public bool Matches(AclV2Requirement need, IPAddress remote) =>
         Resource.Matches(need.Resource)
-        && (_actions & need.Actions) != 0
-        && (_sources.Length == 0 || Array.Exists(_sources, source => source.Contains(remote)));
+        && (actions & need.Actions) != 0
+        && (sources.Length == 0 || Array.Exists(sources, source => source.Contains(remote)));
 
     /// <summary>An address, or a range of them in CIDR form; null when it is neither.</summary>
     private static IPNetwork? Source(string text)

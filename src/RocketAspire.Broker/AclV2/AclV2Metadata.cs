@@ -57,16 +57,14 @@ internal sealed record AclV2Metadata(
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("acls");
         foreach (var (user, policies) in Policies) policies.Info(user).Write(json);
         json.EndArray();
         json.StartArray("users");
         foreach (var user in Users.Values) user.Info.Write(json);
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <exception cref="FormatException">It isn't such a file.</exception>

@@ -3,6 +3,7 @@ using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Platform;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -69,7 +70,7 @@ internal sealed class AclV2Store
     /// <exception cref="IOException">It can't be written: nothing has changed.</exception>
     public async Task ChangeAsync(Func<AclV2Metadata, AclV2Metadata> change)
     {
-        await _changing.WaitAsync().ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(_changing).ConfigureAwait(false);
         try
         {
             var after = change(_current);
@@ -81,10 +82,6 @@ internal sealed class AclV2Store
         {
             AclV2Log.NotWritten(_logger, e.Message);
             throw;
-        }
-        finally
-        {
-            _changing.Release();
         }
     }
 

@@ -6,17 +6,8 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.AclV2;
 
 /// <summary>Both ACLs, where both are on: as in Apache's 5.3.2 a request has to pass each.</summary>
-internal sealed class Guards : IRequestGuard
+internal sealed class Guards(IRequestGuard first, IRequestGuard second) : IRequestGuard
 {
-    private readonly IRequestGuard _first;
-    private readonly IRequestGuard _second;
-
-    private Guards(IRequestGuard first, IRequestGuard second)
-    {
-        _first = first;
-        _second = second;
-    }
-
     /// <summary>Null when all clients may send all requests.</summary>
     public static IRequestGuard? Of(AclV1Store? accounts, AclV2Store? users, BrokerOptions options)
     {
@@ -29,5 +20,5 @@ internal sealed class Guards : IRequestGuard
     }
 
     public (int Code, string Remark)? Refuse(RemotingConnection connection, RemotingCommand request) =>
-        _first.Refuse(connection, request) ?? _second.Refuse(connection, request);
+        first.Refuse(connection, request) ?? second.Refuse(connection, request);
 }

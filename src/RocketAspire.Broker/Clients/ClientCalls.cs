@@ -1,5 +1,10 @@
+using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Clients;
 
@@ -8,12 +13,37 @@ namespace RocketAspire.Broker.Clients;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/client/net/Broker2Client.java
 /// </remarks>
-internal sealed class ClientCalls(ConsumerGroupTable consumers)
+internal sealed class ClientCalls(ConsumerGroupTable consumers, MessageStore store, BrokerAddress address)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>GET_CONSUMER_RUNNING_INFO (307): forwards the request to a consumer and returns its report.</summary>
+    public async ValueTask<RemotingCommand?> GetRunningInfoAsync(
+        RemotingConnection connection, RemotingCommand request, GetConsumerRunningInfoRequestHeader header,
+        CancellationToken cancellationToken) =>
+        await PassOnAsync(request, request.ExtFields, request.Body, header.ConsumerGroup, header.ClientId, cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>
+    /// CONSUME_MESSAGE_DIRECTLY (309): gives one message to one consumer and tells how it fared. The group's progress stays as it is.
+    /// </summary>
+    public async ValueTask<RemotingCommand?> ConsumeDirectlyAsync(
+        RemotingConnection connection, RemotingCommand request, ConsumeMessageDirectlyRequestHeader header,
+        CancellationToken cancellationToken)
+    {
+        if (header.MsgId is null || !MessageId.TryParse(header.MsgId, out _, out var offset))
+            return request.CreateResponse(ResponseCode.SystemError, $"{header.MsgId} is no message id");
+
+        if (store.Queries.ReadRecordBytes(offset) is not { Length: > 0 } body)
+            return request.CreateResponse(ResponseCode.SystemError, $"can not find message by the offset, {offset}");
+
+        var fields = (header with { BrokerName = address.BrokerName }).ToExtFields();
+        return await PassOnAsync(request, fields, body, header.ConsumerGroup, header.ClientId, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
     /// <summary>Returns the client's answer as the answer to the tool's request, or an error that says why there is none.</summary>
-    public async ValueTask<RemotingCommand> PassOnAsync(
+    private async ValueTask<RemotingCommand> PassOnAsync(
         RemotingCommand request,
         ExtFields fields,
         ReadOnlyMemory<byte> body,

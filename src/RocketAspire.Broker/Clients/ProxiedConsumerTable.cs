@@ -59,14 +59,9 @@ internal sealed class ProxiedConsumerTable(TimeProvider time)
     {
         lock (_gate)
         {
-            foreach (
-                var proxy in _proxies
-                    .Where(told => time.GetElapsedTime(told.Value.SeenAt) > longerThan)
-                    .Select(static told => told.Key)
-                    .ToArray()
-            )
+            foreach (var (proxy, told) in _proxies)
             {
-                _proxies.Remove(proxy);
+                if (time.GetElapsedTime(told.SeenAt) > longerThan) _proxies.Remove(proxy);
             }
         }
     }

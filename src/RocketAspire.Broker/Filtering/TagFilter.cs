@@ -6,12 +6,8 @@ namespace RocketAspire.Broker.Filtering;
 /// <summary>
 /// Keeps messages by the hash of their tag. Two tags may share a hash: the consumer compares the strings again, as with Apache.
 /// </summary>
-internal sealed class TagFilter : IQueueFilter
+internal sealed class TagFilter(IReadOnlyList<int> codes) : IQueueFilter
 {
-    private readonly IReadOnlyList<int> _codes;
-
-    private TagFilter(IReadOnlyList<int> codes) => _codes = codes;
-
     /// <summary>Null when the subscription takes all messages.</summary>
     public static TagFilter? For(SubscriptionData subscription) =>
         subscription.ClassFilterMode || subscription.SubString == SubscriptionData.All ? null : new TagFilter(subscription.Codes);
@@ -22,9 +18,9 @@ internal sealed class TagFilter : IQueueFilter
 
     private bool HasCodeWithin(int bits, long tagsCode)
     {
-        for (var i = 0; i < _codes.Count; i++)
+        for (var i = 0; i < codes.Count; i++)
         {
-            if (BitOperations.PopCount((uint)(_codes[i] ^ (int)tagsCode)) <= bits) return true;
+            if (BitOperations.PopCount((uint)(codes[i] ^ (int)tagsCode)) <= bits) return true;
         }
 
         return false;

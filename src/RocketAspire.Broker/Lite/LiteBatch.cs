@@ -37,13 +37,7 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
         _bytes += MessageRecordCodec.Measure(record);
     }
 
-    public byte[] ToBody()
-    {
-        var body = new byte[_bytes];
-        var at = 0;
-        foreach (var record in _records) at += MessageRecordCodec.Encode(record, body.AsSpan(at));
-        return body;
-    }
+    public byte[] ToBody() => MessageRecordCodec.EncodeAll(_records);
 
     public PopLiteMessageResponseHeader ToHeader(PopLiteMessageRequestHeader request) => new()
     {

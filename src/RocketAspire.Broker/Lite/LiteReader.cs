@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Popping;
@@ -234,16 +233,9 @@ internal sealed class LiteReader(
     private MessageRecord WithPlace(MessageRecord record, string name)
     {
         var properties = MessageProperties.With(record.Properties.Span, MessageProperties.InnerMultiDispatch, name);
-        properties = MessageProperties.With(
-            properties,
-            MessageProperties.InnerMultiQueueOffset,
-            record.PhysicalOffset.ToString(CultureInfo.InvariantCulture)
-        );
-        var placed = record.Copy(record.Topic, record.QueueId, PropertyRoom.Fit(properties, out var leftOut));
+        properties = MessageProperties.With(properties, MessageProperties.InnerMultiQueueOffset, record.PhysicalOffset);
+        var placed = record.CopyInPlace(record.Topic, record.QueueId, PropertyRoom.Fit(properties, out var leftOut));
         if (leftOut is not null) Log.PropertiesLeftOut(logger, record.PhysicalOffset, leftOut);
-        placed.QueueOffset = record.QueueOffset;
-        placed.PhysicalOffset = record.PhysicalOffset;
-        placed.StoreTimestamp = record.StoreTimestamp;
         return placed;
     }
 }

@@ -157,10 +157,8 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
 
     private static byte[] Json(Action<FastJsonWriter> write)
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         write(json);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 }

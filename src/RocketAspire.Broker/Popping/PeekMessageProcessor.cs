@@ -30,11 +30,6 @@ internal sealed class PeekMessageProcessor(
             return request.CreateResponse(refusal.Code, refusal.Remark);
         }
 
-        return Peek(request, header, topic);
-    }
-
-    private RemotingCommand Peek(RemotingCommand request, PeekMessageRequestHeader header, TopicConfig topic)
-    {
         var body = new MemoryStream();
         var room = header.MaxMsgNums;
         long rest = 0;

@@ -59,10 +59,10 @@ internal sealed class PopCheck(
         return readiness.WhyNotReady();
     }
 
-    private static Refusal NoTopic(string topic) =>
+    public static Refusal NoTopic(string topic) =>
         new(ResponseCode.TopicNotExist, $"topic[{topic}] not exist, apply first please! {FaqHint.Text}");
 
-    private static string IllegalQueue(RemotingConnection connection, TopicConfig topic, int queueId) =>
+    public static string IllegalQueue(RemotingConnection connection, TopicConfig topic, int queueId) =>
         $"queueId[{queueId}] is illegal, topic:[{topic.TopicName}] topicConfig.readQueueNums:[{topic.ReadQueueNums}] "
             + $"consumer:[/{connection.RemoteAddress}]";
 }

@@ -171,10 +171,7 @@ internal sealed class PopQueueReader(
         var records = MessageRecordCodec.DecodeAll(body).ConvertAll(record => Renamed(record, header, topic, start, batch));
         // Without room for its receipt a message keeps the retry topic's name, from which clients make the receipt themselves.
         if (!records.TrueForAll(static record => PropertyRoom.Fits(record.Properties.Span))) return body;
-        var encoded = new byte[records.Sum(MessageRecordCodec.Measure)];
-        var at = 0;
-        foreach (var record in records) at += MessageRecordCodec.Encode(record, encoded.AsSpan(at));
-        return encoded;
+        return MessageRecordCodec.EncodeAll(records);
     }
 
     private MessageRecord Renamed(MessageRecord record, PopMessageRequestHeader header, string topic, long start, PopBatch batch)
@@ -189,14 +186,7 @@ internal sealed class PopQueueReader(
             record.QueueId,
             record.QueueOffset
         );
-        var renamed = record.Copy(
-            header.Topic,
-            record.QueueId,
-            MessageProperties.With(record.Properties.Span, MessageProperties.PopCheckPoint, receipt.ToString())
-        );
-        renamed.QueueOffset = record.QueueOffset;
-        renamed.PhysicalOffset = record.PhysicalOffset;
-        renamed.StoreTimestamp = record.StoreTimestamp;
-        return renamed;
+        var properties = MessageProperties.With(record.Properties.Span, MessageProperties.PopCheckPoint, receipt.ToString());
+        return record.CopyInPlace(header.Topic, record.QueueId, properties);
     }
 }

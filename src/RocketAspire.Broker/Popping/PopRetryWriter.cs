@@ -58,11 +58,7 @@ internal sealed class PopRetryWriter(
         var properties = record.Properties;
         if (record.ReconsumeTimes == 0 || MessageProperties.Get(properties.Span, MessageProperties.FirstPopTime) is null)
         {
-            var stamped = MessageProperties.With(
-                properties.Span,
-                MessageProperties.FirstPopTime,
-                checkPoint.Key.PopTime.ToString(System.Globalization.CultureInfo.InvariantCulture)
-            );
+            var stamped = MessageProperties.With(properties.Span, MessageProperties.FirstPopTime, checkPoint.Key.PopTime);
             // Consumers don't need it.
             if (PropertyRoom.Fits(stamped)) properties = stamped;
         }

@@ -19,7 +19,7 @@ internal static class QueueAllocation
         string strategy,
         string client,
         IReadOnlyList<MessageQueue> queues,
-        IReadOnlyList<string> clients
+        List<string> clients
     ) =>
         strategy switch
         {
@@ -39,12 +39,12 @@ internal static class QueueAllocation
         string strategy,
         string client,
         IReadOnlyList<MessageQueue> queues,
-        IReadOnlyList<string> clients,
+        List<string> clients,
         int share
     )
     {
         if (share <= 0 || share >= clients.Count - 1) return [.. queues.Select(static queue => queue with { QueueId = -1 }).Distinct()];
-        var index = IndexOf(clients, client);
+        var index = clients.IndexOf(client);
         if (clients.Count > queues.Count) return index < 0 ? [] : [queues[index % queues.Count]];
         if (Allocate(strategy, client, queues, clients) is not { } own) return null;
         for (var i = 1; index >= 0 && i <= share; i++)
@@ -52,9 +52,9 @@ internal static class QueueAllocation
         return [.. own.Distinct()];
     }
 
-    private static List<MessageQueue> Average(string client, IReadOnlyList<MessageQueue> queues, IReadOnlyList<string> clients)
+    private static List<MessageQueue> Average(string client, IReadOnlyList<MessageQueue> queues, List<string> clients)
     {
-        var index = IndexOf(clients, client);
+        var index = clients.IndexOf(client);
         if (index < 0) return [];
         var rest = queues.Count % clients.Count;
         var size = (queues.Count / clients.Count) + (rest > 0 && index < rest ? 1 : 0);
@@ -62,19 +62,9 @@ internal static class QueueAllocation
         return [.. queues.Skip(start).Take(size)];
     }
 
-    private static List<MessageQueue> Circle(string client, IReadOnlyList<MessageQueue> queues, IReadOnlyList<string> clients)
+    private static List<MessageQueue> Circle(string client, IReadOnlyList<MessageQueue> queues, List<string> clients)
     {
-        var index = IndexOf(clients, client);
+        var index = clients.IndexOf(client);
         return index < 0 ? [] : [.. queues.Where((_, i) => i % clients.Count == index)];
-    }
-
-    private static int IndexOf(IReadOnlyList<string> clients, string client)
-    {
-        for (var i = 0; i < clients.Count; i++)
-        {
-            if (clients[i] == client) return i;
-        }
-
-        return -1;
     }
 }

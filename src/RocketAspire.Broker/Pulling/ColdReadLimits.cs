@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Pulling;
 
@@ -20,14 +23,32 @@ internal sealed class ColdReadLimits(LiveOptions liveOptions)
 
     private readonly ConcurrentDictionary<string, long> _groups = new(StringComparer.Ordinal);
 
-    public void Set(string group, long threshold) => _groups[group] = threshold;
+    /// <summary>UPDATE_COLD_DATA_FLOW_CTR_CONFIG (2001): limits for single groups, a line each: group=bytes.</summary>
+    public RemotingCommand Update(RemotingCommand request)
+    {
+        foreach (var line in PropertiesFile.Parse(Encoding.UTF8.GetString(request.Body.Span)).Lines)
+        {
+            if (!long.TryParse(line.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var threshold))
+                return request.CreateResponse(ResponseCode.SystemError, $"{line.Key}: {line.Value} is no number of bytes");
 
-    public void Remove(string group) => _groups.TryRemove(group, out _);
+            _groups[line.Key] = threshold;
+        }
+
+        return request.CreateResponse(ResponseCode.Success);
+    }
+
+    /// <summary>
+    /// REMOVE_COLD_DATA_FLOW_CTR_CONFIG (2002): removes the limit of the group named in the body, so that the default applies.
+    /// </summary>
+    public RemotingCommand Remove(RemotingCommand request)
+    {
+        _groups.TryRemove(Encoding.UTF8.GetString(request.Body.Span), out _);
+        return request.CreateResponse(ResponseCode.Success);
+    }
 
     public byte[] ToJson()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("cgColdReadThreshold", Setting("cgColdReadThreshold", GroupThreshold));
         json.StartObject("configTable");
         foreach (var (group, threshold) in _groups.ToArray().OrderBy(static pair => pair.Key, StringComparer.Ordinal))
@@ -37,8 +58,7 @@ internal sealed class ColdReadLimits(LiveOptions liveOptions)
         json.Property("globalColdReadThreshold", Setting("globalColdReadThreshold", GlobalThreshold));
         json.StartObject("runtimeTable");
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     private long Setting(string key, long otherwise) =>

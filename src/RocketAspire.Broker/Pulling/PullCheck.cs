@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Filtering;
+using RocketAspire.Broker.Popping;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
@@ -32,19 +33,12 @@ internal sealed class PullCheck(
 
         group = found;
         if (!group.ConsumeEnable) return new(ResponseCode.NoPermission, $"subscription group no permission, {header.ConsumerGroup}");
-        if (topics.Find(header.Topic) is not { } topic)
-            return new(ResponseCode.TopicNotExist, $"topic[{header.Topic}] not exist, apply first please! {FaqHint.Text}");
+        if (topics.Find(header.Topic) is not { } topic) return PopCheck.NoTopic(header.Topic);
 
         if ((topic.Perm & PermName.Read) == 0)
             return new(ResponseCode.NoPermission, $"the topic[{header.Topic}] pulling message is forbidden");
         if (header.QueueId < 0 || header.QueueId >= topic.ReadQueueNums)
-        {
-            return new(
-                options.Rules.InvalidReadCode,
-                $"queueId[{header.QueueId}] is illegal, topic:[{header.Topic}] topicConfig.readQueueNums:[{topic.ReadQueueNums}] "
-                    + $"consumer:[/{connection.RemoteAddress}]"
-            );
-        }
+            return new(options.Rules.InvalidReadCode, PopCheck.IllegalQueue(connection, topic, header.QueueId));
 
         var refusal = subscriptions.Resolve(connection, header, group, options.Rules.RefusesBrokenFilterOfPull, out var subscription);
         if (refusal is null) filter = filters.For(header.ConsumerGroup, subscription);

@@ -67,11 +67,7 @@ internal sealed class PullHoldTable : IAsyncDisposable
     public void OnArrived(MessageArrival arrival)
     {
         // Most queues have no waiting request; a torn read costs one look under the lock.
-        if (Count > 0) Wake(arrival);
-    }
-
-    private void Wake(MessageArrival arrival)
-    {
+        if (Count == 0) return;
         TakeAndWake((arrival.Topic, arrival.QueueId), pull =>
             arrival.MaxOffset > pull.Header.QueueOffset && (pull.Filter is null || pull.Filter.MatchesTagsCode(arrival.TagsCode)));
     }

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using RocketAspire.Broker.Replication;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 
@@ -57,17 +58,5 @@ internal sealed class CommittedLog(MessageStore store, long fileSize)
 
     private long Room(long at) => fileSize - (at % fileSize);
 
-    private byte[]? ReadAll(long from, long to)
-    {
-        if (from < Start || to > End) return null;
-        var bytes = new byte[to - from];
-        for (var done = 0; done < bytes.Length;)
-        {
-            var read = store.ReadRaw(from + done, bytes.AsSpan(done));
-            if (read == 0) return null;
-            done += read;
-        }
-
-        return bytes;
-    }
+    private byte[]? ReadAll(long from, long to) => from < Start || to > End ? null : LogWindow.Read(store, from, to);
 }

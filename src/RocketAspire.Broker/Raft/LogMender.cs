@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.Store.Recovery;
 
 namespace RocketAspire.Broker.Raft;
@@ -35,25 +36,18 @@ internal sealed class LogMender(
     /// <summary>Fetches the record that begins there when the one here isn't sound. True when it was mended now.</summary>
     public async Task<bool> MendRecordAsync(long at)
     {
-        await _one.WaitAsync().ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_one).ConfigureAwait(false);
+        if (at < log.Start || at >= log.End || log.Record(at, out _) is not null) return false;
+        foreach (var peer in peers)
         {
-            if (at < log.Start || at >= log.End || log.Record(at, out _) is not null) return false;
-            foreach (var peer in peers)
-            {
-                if (await BytesAsync(peer, RequestCode.RaftLogBytes, at, null).ConfigureAwait(false) is not { IsEmpty: false } bytes)
-                    continue;
-                if (!log.IsSound(at, bytes.Span, out var size) || at + size > log.End || !repair.Write(at, bytes.Span)) continue;
-                RaftLog.Mended(logger, at, at + size, peer);
-                return true;
-            }
+            if (await BytesAsync(peer, RequestCode.RaftLogBytes, at, null).ConfigureAwait(false) is not { IsEmpty: false } bytes)
+                continue;
+            if (!log.IsSound(at, bytes.Span, out var size) || at + size > log.End || !repair.Write(at, bytes.Span)) continue;
+            RaftLog.Mended(logger, at, at + size, peer);
+            return true;
+        }
 
-            return false;
-        }
-        finally
-        {
-            _one.Release();
-        }
+        return false;
     }
 
     /// <summary>Compares the bytes with one peer. If they differ, it compares with all peers and adopts the majority's bytes.</summary>
@@ -126,8 +120,8 @@ internal sealed class LogMender(
     /// <summary>Null when the peer doesn't answer, or doesn't know the question; empty when it hasn't what was asked for.</summary>
     private async Task<ReadOnlyMemory<byte>?> BytesAsync(string peer, int code, long from, long? to)
     {
-        var fields = new ExtFields { { RaftLogSumProcessor.From, from.ToString(CultureInfo.InvariantCulture) } };
-        if (to is { } end) fields.Add(RaftLogSumProcessor.To, end.ToString(CultureInfo.InvariantCulture));
+        var fields = new ExtFields { { RaftLogRequests.From, from.ToString(CultureInfo.InvariantCulture) } };
+        if (to is { } end) fields.Add(RaftLogRequests.To, end.ToString(CultureInfo.InvariantCulture));
         var answer = await ask(peer, RemotingCommand.CreateRequest(code, fields)).ConfigureAwait(false);
         return answer is { Code: ResponseCode.Success } ? answer.Body : null;
     }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -16,8 +17,8 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
     private static readonly TimeSpan LongestRetry = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly WakeSignal _nudged = new(time);
     private volatile RemotingConnection? _connection;
-    private volatile TaskCompletionSource _nudged = NewSource();
     private Task _loop = Task.CompletedTask;
     private bool _told;
 
@@ -38,7 +39,7 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
     /// <summary>Reconnects now if there is no connection, because the peer was just heard.</summary>
     public void Nudge()
     {
-        if (!IsOpen) _nudged.TrySetResult();
+        if (!IsOpen) _nudged.Set();
     }
 
     public async Task StopAsync()
@@ -70,7 +71,7 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
                 }
             }
 
-            await PauseAsync(retry).ConfigureAwait(false);
+            await _nudged.WaitAsync(retry, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry;
         }
     }
@@ -96,27 +97,7 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
 
     private async Task EndOfAsync(RemotingConnection connection)
     {
-        var ended = NewSource();
-        using var closed = connection.ConnectionClosed.UnsafeRegister(
-            static source => ((TaskCompletionSource)source!).TrySetResult(),
-            ended
-        );
-        using var stop = _stop.Token.UnsafeRegister(static source => ((TaskCompletionSource)source!).TrySetResult(), ended);
-        await ended.Task.ConfigureAwait(false);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, _stop.Token);
+        await Task.Delay(Timeout.Infinite, ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    private async Task PauseAsync(TimeSpan atMost)
-    {
-        try
-        {
-            await _nudged.Task.WaitAsync(atMost, time, _stop.Token).ConfigureAwait(false);
-            _nudged = NewSource();
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-        {
-            // Time to try again, or to end.
-        }
-    }
-
-    private static TaskCompletionSource NewSource() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

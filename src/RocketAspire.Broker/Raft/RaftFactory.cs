@@ -35,7 +35,7 @@ internal static class RaftFactory
         var transport = new PeerTransport(
             group,
             listen,
-            [new RaftLogSumProcessor(committed), new RaftLogBytesProcessor(committed)],
+            new RaftLogRequests(committed).Processors,
             options.PeerNetwork,
             time,
             loggerFactory

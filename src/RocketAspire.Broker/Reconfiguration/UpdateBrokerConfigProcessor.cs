@@ -42,15 +42,8 @@ internal sealed class UpdateBrokerConfigProcessor(
         var update = PropertiesFile.Parse(Encoding.UTF8.GetString(request.Body.Span));
         if (update.Lines.Count > MostChanges) return TooLarge(request);
         if (IsForbidden(update)) return request.CreateResponse(ResponseCode.NoPermission, "Can not update config in black list.");
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return await ChangeAsync(connection, request, update, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        return await ChangeAsync(connection, request, update, cancellationToken).ConfigureAwait(false);
     }
 
     private static RemotingCommand TooLarge(RemotingCommand request) => request.CreateResponse(

@@ -11,48 +11,29 @@ namespace RocketAspire.Broker.Registration;
 /// <summary>
 /// Keeps this broker known to all name servers: at start as soon as one answers, then every period, and at once when its topics change.
 /// </summary>
-internal sealed class NameServerRegistration : IAsyncDisposable
+/// <param name="topics">The topics to register: only committed ones.</param>
+/// <param name="role">Says under which id and address a node of a DLedger group registers now; null in other groups.</param>
+internal sealed class NameServerRegistration(
+    RemotingClient client, RegistrationMessages messages, TopicConfigTable topics, IGroupRole? role, LiveOptions liveOptions,
+    TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly RemotingClient _client;
-    private readonly RegistrationMessages _messages;
-    private readonly TopicConfigTable _topics;
-    private readonly IGroupRole? _role;
-    private readonly LiveOptions _liveOptions;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly List<Member> _members;
+    private readonly List<Member> _members = [.. liveOptions.Current.NameServers.Select(static nameServer => new Member(nameServer))];
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TablePacer? _pacer;
-
-    /// <param name="topics">The topics to register: only committed ones.</param>
-    /// <param name="role">Says under which id and address a node of a DLedger group registers now; null in other groups.</param>
-    public NameServerRegistration(
-        RemotingClient client, RegistrationMessages messages, TopicConfigTable topics, IGroupRole? role, LiveOptions liveOptions,
-        TimeProvider time, ILogger logger)
-    {
-        _client = client;
-        _messages = messages;
-        _topics = topics;
-        _role = role;
-        _liveOptions = liveOptions;
-        _time = time;
-        _logger = logger;
-        _members = [.. liveOptions.Current.NameServers.Select(static nameServer => new Member(nameServer))];
-        if (role is not null) role.RegistrantChanged += RegisterSoon;
-    }
 
     /// <summary>Completes when the first name server has taken this broker.</summary>
     public Task Registered => _first.Task;
 
     public void Start()
     {
-        _pacer = new(_topics, RegisterSoon, _time);
-        _client.ConnectionClosed += OnConnectionClosed;
+        _pacer = new(topics, RegisterSoon, time);
+        if (role is not null) role.RegistrantChanged += RegisterSoon;
+        client.ConnectionClosed += OnConnectionClosed;
         foreach (var member in _members) member.Loop = RunAsync(member);
     }
 
@@ -65,7 +46,7 @@ internal sealed class NameServerRegistration : IAsyncDisposable
     /// <summary>Waits until every name server that answers has what the tables hold now, for at most so long.</summary>
     public async Task FlushAsync(TimeSpan atMost, CancellationToken cancellationToken)
     {
-        var version = _topics.Version;
+        var version = topics.Version;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(atMost);
         try
@@ -88,8 +69,8 @@ internal sealed class NameServerRegistration : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _pacer?.Dispose();
-        if (_role is not null) _role.RegistrantChanged -= RegisterSoon;
-        _client.ConnectionClosed -= OnConnectionClosed;
+        if (role is not null) role.RegistrantChanged -= RegisterSoon;
+        client.ConnectionClosed -= OnConnectionClosed;
         await _stop.CancelAsync().ConfigureAwait(false);
         foreach (var member in _members) await member.Loop.ConfigureAwait(false);
         await Task.WhenAll(
@@ -118,33 +99,26 @@ internal sealed class NameServerRegistration : IAsyncDisposable
             var wake = member.Arm();
             var done = await RegisterAsync(member).ConfigureAwait(false);
             // A slave without a master registers again soon, because its master may accept writes only after their handshake.
-            var settled = done && !_messages.WantsMaster;
-            var wait = settled ? _liveOptions.Current.RegisterNameServerPeriod : retry;
+            var settled = done && !messages.WantsMaster;
+            var wait = settled ? liveOptions.Current.RegisterNameServerPeriod : retry;
             retry = settled ? FirstRetry : retry * 2 < LongestRetry ? retry * 2 : LongestRetry;
-            try
-            {
-                await wake.WaitAsync(wait, _time, _stop.Token).ConfigureAwait(false);
-            }
-            catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-            {
-                // The period is over, or the broker stops.
-            }
+            await wake.WaitAsync(wait, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task<bool> RegisterAsync(Member member)
     {
-        var who = _role?.Registrant ?? _messages.Configured;
-        var snapshot = _topics.Snapshot();
+        var who = role?.Registrant ?? messages.Configured;
+        var snapshot = topics.Snapshot();
         if (who.Term > 0) snapshot = snapshot with { DataVersion = snapshot.DataVersion with { StateVersion = who.Term } };
         try
         {
-            var response = await _client
-                .InvokeAsync(member.Address, _messages.Register(who, snapshot), _liveOptions.Current.RegisterBrokerTimeout, _stop.Token)
+            var response = await client
+                .InvokeAsync(member.Address, messages.Register(who, snapshot), liveOptions.Current.RegisterBrokerTimeout, _stop.Token)
                 .ConfigureAwait(false);
             if (response.Code != ResponseCode.Success) return NotRegistered(member, $"code {response.Code}: {response.Remark}");
-            _messages.Apply(response);
-            if (!member.IsReachable) Log.Registered(_logger, member.Address);
+            messages.Apply(response);
+            if (!member.IsReachable) Log.Registered(logger, member.Address);
             var before = member.Known;
             member.Done(snapshot.DataVersion, who);
             // A shared address is not unregistered: the next leader's registration replaces it.
@@ -165,7 +139,7 @@ internal sealed class NameServerRegistration : IAsyncDisposable
 
     private bool NotRegistered(Member member, string reason)
     {
-        if (member.Failed()) Log.NotRegistered(_logger, member.Address, reason);
+        if (member.Failed()) Log.NotRegistered(logger, member.Address, reason);
         return false;
     }
 
@@ -173,12 +147,12 @@ internal sealed class NameServerRegistration : IAsyncDisposable
     {
         try
         {
-            await _client.InvokeAsync(nameServer, _messages.Unregister(who), UnregisterTimeout, CancellationToken.None)
+            await client.InvokeAsync(nameServer, messages.Unregister(who), UnregisterTimeout, CancellationToken.None)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is RemotingConnectException or RemotingTimeoutException or RemotingSendException)
         {
-            Log.NotUnregistered(_logger, nameServer, e.Message);
+            Log.NotUnregistered(logger, nameServer, e.Message);
         }
     }
 

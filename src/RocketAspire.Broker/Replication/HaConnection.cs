@@ -145,11 +145,7 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
     private async Task KeepAliveAsync(CancellationToken cancellationToken)
     {
         var heartbeat = new byte[HaWire.TransferHeaderSize];
-        var tick =
-            options.HaSendHeartbeatInterval < options.HaHousekeepingInterval
-                ? options.HaSendHeartbeatInterval
-                : options.HaHousekeepingInterval;
-        using var timer = new PeriodicTimer(tick / 4, time);
+        using var timer = new PeriodicTimer(options.KeepAliveTick, time);
         var beating = Task.CompletedTask;
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
         {

@@ -153,11 +153,7 @@ internal sealed class HaReceiver(Stream stream, MessageStore store, ReplicationO
 
     private async Task KeepAliveAsync(CancellationToken cancellationToken)
     {
-        var tick =
-            options.HaSendHeartbeatInterval < options.HaHousekeepingInterval
-                ? options.HaSendHeartbeatInterval
-                : options.HaHousekeepingInterval;
-        using var timer = new PeriodicTimer(tick / 4, time);
+        using var timer = new PeriodicTimer(options.KeepAliveTick, time);
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
         {
             if (time.GetElapsedTime(Volatile.Read(ref _lastRead)) > options.HaHousekeepingInterval)

@@ -17,10 +17,6 @@ internal readonly record struct LogChecksum(long From, uint Crc)
     public static LogChecksum? Before(MessageStore store, long offset, long floor)
     {
         var from = Math.Max(Math.Max(store.MinPhysicalOffset, floor), offset - Bytes);
-        return from < offset && Compute(store, from, offset) is { } crc ? new(from, crc) : null;
+        return from < offset && LogWindow.Read(store, from, offset) is { } bytes ? new(from, Crc32.HashToUInt32(bytes)) : null;
     }
-
-    /// <summary>Over exactly these bytes; null when the log doesn't hold them.</summary>
-    public static uint? Compute(MessageStore store, long from, long to) =>
-        LogWindow.Read(store, from, to) is { } bytes ? Crc32.HashToUInt32(bytes) : null;
 }

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
@@ -308,7 +309,7 @@ internal sealed class MasterCatchUp(
         _reason = reason;
     }
 
-    private async ValueTask<Turn> TakeTurnAsync(CancellationToken cancellationToken)
+    private async ValueTask<SemaphoreTurn> TakeTurnAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         if (_stopping.IsCancellationRequested)
@@ -346,10 +347,5 @@ internal sealed class MasterCatchUp(
             _progressLoggedAt = now;
             ReplicationLog.CopiedBack(logger, slaveId, store.RawEndOffset - _copiedFrom!.Value, total - _copiedFrom.Value);
         }
-    }
-
-    private readonly struct Turn(SemaphoreSlim turn) : IDisposable
-    {
-        public void Dispose() => turn.Release();
     }
 }

@@ -17,34 +17,24 @@ internal enum GateState
 /// confirmed a byte. The gate therefore waits until the unheard slaves are too few for a quorum, then copies from the slave with the
 /// longest log. It does no I/O and reads no clock.
 /// </summary>
-internal sealed class MasterGate
+/// <param name="state">Where it starts: <see cref="GateState.Open"/> for a master that can't have lost anything.</param>
+/// <param name="slavesExpected">All slaves of the group; at least one is assumed.</param>
+/// <param name="forgetAfter">A slave that is silent for this long counts as unheard.</param>
+internal sealed class MasterGate(GateState state, int slavesExpected, int slavesToHear, TimeSpan forgetAfter)
 {
     private const string WhyItWaits =
         "this master may lack messages that a slave confirmed (allowUncleanMaster=true would go on without them)";
 
-    private readonly int _slavesExpected;
-    private readonly int _slavesToHear;
-    private readonly TimeSpan _forgetAfter;
+    private readonly int _slavesExpected = Math.Max(1, slavesExpected);
+    private readonly int _slavesToHear = Math.Max(1, slavesToHear);
 
     // What each slave said last. One that fell silent is forgotten: it can neither be copied from nor counted.
     private readonly Dictionary<long, Heard> _heard = [];
 
-    /// <param name="state">Where it starts: <see cref="GateState.Open"/> for a master that can't have lost anything.</param>
-    /// <param name="slavesExpected">All slaves of the group; at least one is assumed.</param>
-    /// <param name="forgetAfter">A slave that is silent for this long counts as unheard.</param>
-    public MasterGate(GateState state, int slavesExpected, int slavesToHear, TimeSpan forgetAfter)
-    {
-        State = state;
-        _slavesExpected = Math.Max(1, slavesExpected);
-        _slavesToHear = Math.Max(1, slavesToHear);
-        _forgetAfter = forgetAfter;
-        Reason = state == GateState.Open ? "" : $"no slave has been heard yet: {WhyItWaits}";
-    }
-
-    public GateState State { get; private set; }
+    public GateState State { get; private set; } = state;
 
     /// <summary>Why the gate isn't open, as a message for users; empty when it is.</summary>
-    public string Reason { get; private set; }
+    public string Reason { get; private set; } = state == GateState.Open ? "" : $"no slave has been heard yet: {WhyItWaits}";
 
     /// <summary>The slave that sends bytes back, while copying.</summary>
     public long? CopyingFrom { get; private set; }
@@ -134,7 +124,7 @@ internal sealed class MasterGate
     {
         foreach (var (slaveId, heard) in _heard)
         {
-            if (now - heard.At > _forgetAfter) _heard.Remove(slaveId);
+            if (now - heard.At > forgetAfter) _heard.Remove(slaveId);
         }
         if (CopyingFrom is { } source && !_heard.ContainsKey(source))
         {

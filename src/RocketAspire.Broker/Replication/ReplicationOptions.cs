@@ -108,4 +108,8 @@ internal sealed record ReplicationOptions
 
     /// <summary>Slaves that the settings promise.</summary>
     public int SlavesExpected => Math.Max(AcksNeeded, TotalReplicas - 1);
+
+    /// <summary>How often each end of an HA socket checks for silence and for a heartbeat that is due.</summary>
+    public TimeSpan KeepAliveTick =>
+        (HaSendHeartbeatInterval < HaHousekeepingInterval ? HaSendHeartbeatInterval : HaHousekeepingInterval) / 4;
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -109,19 +110,12 @@ internal sealed class ReplicationStateFile(StateFile file) : IDisposable
 
     public async Task UpdateAsync(Func<ReplicationState, ReplicationState> change, CancellationToken cancellationToken)
     {
-        await _writing.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_writing, cancellationToken).ConfigureAwait(false);
+        var changed = change(Current);
+        if (changed != Current)
         {
-            var changed = change(Current);
-            if (changed != Current)
-            {
-                await file.WriteAsync(changed.Encode(), cancellationToken).ConfigureAwait(false);
-                Current = changed;
-            }
-        }
-        finally
-        {
-            _writing.Release();
+            await file.WriteAsync(changed.Encode(), cancellationToken).ConfigureAwait(false);
+            Current = changed;
         }
     }
 

@@ -6,33 +6,19 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>A slave's part: finds its master, agrees with it about the log, follows it, and starts over when it is lost.</summary>
-internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWrites
+internal sealed class SlaveReplication(
+    ReplicationOptions options, MessageStore store, IReadOnlyList<IReplicatedTable> tables, ReplicationStateFile state,
+    RemotingClient client, TimeProvider time, ILogger logger) : IMasterSlaveReplication, IReplicatedWrites
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(1);
 
-    private readonly ReplicationOptions _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly ReplicationStateFile _state;
-    private readonly SlaveSession _session;
+    private readonly SlaveSession _session = new(options, store, tables, state, client, time, logger);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _lock = new();
-    private MasterAddresses? _master;
+    private MasterAddresses? _master = options.HaMasterAddress is { Length: > 0 } configured ? MasterAddresses.FromHa(configured) : null;
     private TaskCompletionSource _masterChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _following = Task.CompletedTask;
-
-    public SlaveReplication(
-        ReplicationOptions options, MessageStore store, IReadOnlyList<IReplicatedTable> tables, ReplicationStateFile state,
-        RemotingClient client, TimeProvider time, ILogger logger)
-    {
-        _options = options;
-        _time = time;
-        _logger = logger;
-        _state = state;
-        _session = new(options, store, tables, state, client, time, logger);
-        _master = options.HaMasterAddress is { Length: > 0 } configured ? MasterAddresses.FromHa(configured) : null;
-    }
 
     public ReplicationRole Role => ReplicationRole.Slave;
 
@@ -58,7 +44,7 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await _state.LoadAsync(_logger, cancellationToken).ConfigureAwait(false);
+        await state.LoadAsync(logger, cancellationToken).ConfigureAwait(false);
         _following = Task.Run(FollowAsync, cancellationToken);
     }
 
@@ -76,7 +62,7 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
     public void OnRegistered(string? masterAddress, string? haServerAddress)
     {
         // When a name server knows no master because it is down, the slave keeps trying the last known address.
-        if (MasterAddresses.From(masterAddress, haServerAddress) is not { } told || _options.HaMasterAddress is { Length: > 0 }) return;
+        if (MasterAddresses.From(masterAddress, haServerAddress) is not { } told || options.HaMasterAddress is { Length: > 0 }) return;
         TaskCompletionSource? changed = null;
         lock (_lock)
         {
@@ -94,7 +80,7 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _state.Dispose();
+        state.Dispose();
         _stopping.Dispose();
     }
 
@@ -114,7 +100,7 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
             retry = outcome == SessionOutcome.Followed ? FirstRetry : retry;
             if (outcome != SessionOutcome.AskAgain)
             {
-                await PauseAsync(retry, changed).ConfigureAwait(false);
+                await changed.WaitAsync(retry, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry;
             }
         }
@@ -135,20 +121,8 @@ internal sealed class SlaveReplication : IMasterSlaveReplication, IReplicatedWri
         catch (Exception e)
         {
             // The store is poisoned or full. This is logged each time and retried at the longest interval.
-            ReplicationLog.MasterLost(_logger, master.Remoting, e.Message);
+            ReplicationLog.MasterLost(logger, master.Remoting, e.Message);
             return SessionOutcome.Failed;
-        }
-    }
-
-    private async Task PauseAsync(TimeSpan pause, Task changed)
-    {
-        try
-        {
-            await changed.WaitAsync(pause, _time, _stopping.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-        {
-            // Time to try again, or to stop.
         }
     }
 

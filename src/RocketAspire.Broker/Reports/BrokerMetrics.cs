@@ -20,7 +20,9 @@ namespace RocketAspire.Broker.Reports;
 /// Sources: BrokerMetricsManager, DefaultStoreMetricsManager and PopMetricsManager of
 /// https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3
 /// </remarks>
-internal sealed class BrokerMetrics : IDisposable
+internal sealed class BrokerMetrics(
+    BrokerContext context, ReplicatedTables tables, ConnectedClients clients, TransactionTable transactions, TimerMessageService timers,
+    PopProgress pops, LiteService lite) : IDisposable
 {
     private const string Bytes = "bytes";
     private const string Milliseconds = "milliseconds";
@@ -28,37 +30,20 @@ internal sealed class BrokerMetrics : IDisposable
     // Seconds from now; Apache counts timed messages in these spans.
     private static readonly int[] TimerBounds = [5, 60, 300, 900, 3600, 14_400, 28_800, 86_400];
 
-    private readonly BrokerContext _context;
-    private readonly ReplicatedTables _tables;
-    private readonly ConnectedClients _clients;
-    private readonly TransactionTable _transactions;
-    private readonly TimerMessageService _timers;
-    private readonly PopProgress _pops;
-    private readonly ConsumerBacklogs _backlogs;
-    private readonly MetricLabels _labels;
-    private readonly MetricLabels _storeLabels;
-    private readonly Meter _meter;
+    private readonly ConsumerBacklogs _backlogs = new(
+        tables, clients.Consumers, pops, new LiteGroups(lite, tables, clients.Consumers), context.Store, context.Time);
+    private readonly MetricLabels _labels = new(context.Address);
+    private readonly MetricLabels _storeLabels = OfStore(context.Address);
+    private readonly Meter _meter = BrokerTelemetry.CreateMeter(context.Address);
 
-    public BrokerMetrics(
-        BrokerContext context, ReplicatedTables tables, ConnectedClients clients, TransactionTable transactions,
-        TimerMessageService timers, PopProgress pops, LiteService lite)
+    public BrokerMetrics Publish()
     {
-        _context = context;
-        _tables = tables;
-        _clients = clients;
-        _transactions = transactions;
-        _timers = timers;
-        _pops = pops;
-        _backlogs = new ConsumerBacklogs(
-            tables, clients.Consumers, pops, new LiteGroups(lite, tables, clients.Consumers), context.Store, context.Time);
-        _meter = BrokerTelemetry.CreateMeter(context.Address);
-        _labels = new MetricLabels(context.Address);
-        _storeLabels = OfStore(context.Address);
         AddBroker();
         AddConsumers();
         AddPops();
         AddStore();
         AddTimers();
+        return this;
     }
 
     public void Dispose() => _meter.Dispose();
@@ -75,19 +60,19 @@ internal sealed class BrokerMetrics : IDisposable
 
     private void AddBroker()
     {
-        Gauge("rocketmq_broker_permission", () => _context.LiveOptions.Current.BrokerPermission);
-        Gauge("rocketmq_topic_number", () => _tables.Topics.Names.Count);
-        Gauge("rocketmq_consumer_group_number", () => _tables.Groups.Names.Count);
-        Gauge("rocketmq_contradictory_consumer_groups", () => _clients.Watch.Problems.Count);
-        var open = _transactions.Open;
+        Gauge("rocketmq_broker_permission", () => context.LiveOptions.Current.BrokerPermission);
+        Gauge("rocketmq_topic_number", () => tables.Topics.Names.Count);
+        Gauge("rocketmq_consumer_group_number", () => tables.Groups.Names.Count);
+        Gauge("rocketmq_contradictory_consumer_groups", () => clients.Watch.Problems.Count);
+        var open = transactions.Open;
         Gauge("rocketmq_half_messages", () => open.ByTopic().Select(topic => Of(topic.Value, Label("topic", topic.Key))));
-        Gauge("rocketmq_producer_connections", () => _clients.Producers.All()
+        Gauge("rocketmq_producer_connections", () => clients.Producers.All()
             .SelectMany(static group => group.Value).DistinctBy(static client => client.ClientId)
             .GroupBy(static client => (client.Language, client.Version))
-            .Select(clients => Of(
-                clients.Count(), LanguageLabel(LanguageNames.Of(clients.Key.Language)), VersionLabel(clients.Key.Version),
+            .Select(alike => Of(
+                alike.Count(), LanguageLabel(LanguageNames.Of(alike.Key.Language)), VersionLabel(alike.Key.Version),
                 Label("protocol_type", "remoting"))));
-        Gauge("rocketmq_consumer_connections", () => _tables.Groups.Names.SelectMany(ConnectionsOf));
+        Gauge("rocketmq_consumer_connections", () => tables.Groups.Names.SelectMany(ConnectionsOf));
     }
 
     private static KeyValuePair<string, object?> LanguageLabel(string language) => Label("language", language.ToLowerInvariant());
@@ -96,7 +81,7 @@ internal sealed class BrokerMetrics : IDisposable
 
     private IEnumerable<Measurement<long>> ConnectionsOf(string group)
     {
-        if (_clients.Consumers.Describe(group) is not { } members) return [];
+        if (clients.Consumers.Describe(group) is not { } members) return [];
         var mode = members.ConsumeType switch
         {
             "CONSUME_ACTIVELY" => "pull",
@@ -104,11 +89,11 @@ internal sealed class BrokerMetrics : IDisposable
             _ => "push",
         };
         // A proxy speaks gRPC to its clients.
-        var proxied = _clients.Consumers.Proxied.Of(group).Select(static consumer => consumer.Client).ToHashSet();
+        var proxied = clients.Consumers.Proxied.Of(group).Select(static consumer => consumer.Client).ToHashSet();
         string ProtocolOf(ClientConnection client) => proxied.Contains(client) ? "grpc" : "remoting";
-        return members.Connections.GroupBy(client => (client.Language, client.Version, Protocol: ProtocolOf(client))).Select(clients => Of(
-            clients.Count(), Label("consumer_group", group), LanguageLabel(clients.Key.Language), VersionLabel(clients.Key.Version),
-            Label("consume_mode", mode), Label("protocol_type", clients.Key.Protocol), Label("is_system", IsSystemGroup(group))));
+        return members.Connections.GroupBy(client => (client.Language, client.Version, Protocol: ProtocolOf(client))).Select(alike => Of(
+            alike.Count(), Label("consumer_group", group), LanguageLabel(alike.Key.Language), VersionLabel(alike.Key.Version),
+            Label("consume_mode", mode), Label("protocol_type", alike.Key.Protocol), Label("is_system", IsSystemGroup(group))));
     }
 
     private void AddConsumers()
@@ -130,7 +115,7 @@ internal sealed class BrokerMetrics : IDisposable
     private void AddPops()
     {
         void Add(string name, Func<OverdueCheckPoints, long> value) =>
-            Gauge(name, () => _pops.Overdue().Select(queue => Of(value(queue), Label("queue_id", queue.ReviveQueue))), Milliseconds);
+            Gauge(name, () => pops.Overdue().Select(queue => Of(value(queue), Label("queue_id", queue.ReviveQueue))), Milliseconds);
 
         Add("rocketmq_pop_revive_lag", static queue => queue.Count);
         Add("rocketmq_pop_revive_latency", static queue => queue.BehindMs);
@@ -138,7 +123,7 @@ internal sealed class BrokerMetrics : IDisposable
 
     private void AddStore()
     {
-        var store = _context.Store;
+        var store = context.Store;
         StoreGauge("rocketmq_storage_size", () => store.MaxPhysicalOffset - store.MinPhysicalOffset, Bytes);
         StoreGauge("rocketmq_storage_flush_behind_bytes", () => Math.Max(0, store.MaxPhysicalOffset - store.FlushedOffset), Bytes);
         StoreGauge("rocketmq_storage_dispatch_behind_bytes", () => Math.Max(0, store.MaxPhysicalOffset - store.ConfirmOffset), Bytes);
@@ -147,20 +132,20 @@ internal sealed class BrokerMetrics : IDisposable
 
     private long OldestRecordMs()
     {
-        if (_context.Store.ReadRecord(_context.Store.MinPhysicalOffset) is not { } first) return 0;
-        return Math.Max(0, _context.Time.GetUtcNow().ToUnixTimeMilliseconds() - first.StoreTimestamp);
+        if (context.Store.ReadRecord(context.Store.MinPhysicalOffset) is not { } first) return 0;
+        return Math.Max(0, context.Time.GetUtcNow().ToUnixTimeMilliseconds() - first.StoreTimestamp);
     }
 
     private void AddTimers()
     {
         // Apache reports these by topic. This timer knows when messages are due, but not their topics.
-        StoreGauge("rocketmq_timing_messages", () => _timers.Waiting);
-        StoreGauge("rocketmq_timer_enqueue_lag", () => _timers.NotTaken);
-        StoreGauge("rocketmq_timer_enqueue_latency", () => _timers.NotTakenMs, Milliseconds);
+        StoreGauge("rocketmq_timing_messages", () => timers.Waiting);
+        StoreGauge("rocketmq_timer_enqueue_lag", () => timers.NotTaken);
+        StoreGauge("rocketmq_timer_enqueue_latency", () => timers.NotTakenMs, Milliseconds);
         // Apache counts all messages that wait here, due or not.
-        StoreGauge("rocketmq_timer_dequeue_lag", () => _timers.Waiting);
-        StoreGauge("rocketmq_timer_dequeue_latency", () => _timers.BehindMs, Milliseconds);
-        Gauge("rocketmq_timer_message_snapshot", () => _timers.DueWithin(TimerBounds).Select(span => new Measurement<long>(
+        StoreGauge("rocketmq_timer_dequeue_lag", () => timers.Waiting);
+        StoreGauge("rocketmq_timer_dequeue_latency", () => timers.BehindMs, Milliseconds);
+        Gauge("rocketmq_timer_message_snapshot", () => timers.DueWithin(TimerBounds).Select(span => new Measurement<long>(
             span.Messages, _storeLabels.With(Label("timer_bound_s", span.Bound.ToString(CultureInfo.InvariantCulture))))));
     }
 }

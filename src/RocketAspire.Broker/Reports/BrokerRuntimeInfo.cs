@@ -21,7 +21,8 @@ internal sealed class BrokerRuntimeInfo(
 {
     private readonly long _startedAtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public SortedDictionary<string, string> Collect()
+    /// <param name="takeover">Null unless this broker is an elected leader.</param>
+    public byte[] Encode(Takeover? takeover)
     {
         var info = new SortedDictionary<string, string>(StringComparer.Ordinal);
         AddIdentity(info);
@@ -29,7 +30,8 @@ internal sealed class BrokerRuntimeInfo(
         AddQueues(info);
         store.AddTo(info);
         foreach (var (group, problem) in watch.Problems) info[BrokerTroubles.GroupPrefix + group] = problem;
-        return info;
+        takeover?.AddTo(info);
+        return new KvTable(info).Encode();
     }
 
     private void AddIdentity(SortedDictionary<string, string> info)

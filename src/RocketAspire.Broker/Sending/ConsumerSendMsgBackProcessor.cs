@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
@@ -111,7 +110,7 @@ internal sealed class ConsumerSendMsgBackProcessor(
         {
             topic = retry;
             var level = header.DelayLevel == 0 ? FirstRetryLevel + message.ReconsumeTimes : header.DelayLevel;
-            properties = MessageProperties.With(properties, MessageProperties.Delay, level.ToString(CultureInfo.InvariantCulture));
+            properties = MessageProperties.With(properties, MessageProperties.Delay, level);
         }
 
         return message.Copy(topic.TopicName, SendCheck.RandomQueue(topic.WriteQueueNums), properties, message.ReconsumeTimes + 1);

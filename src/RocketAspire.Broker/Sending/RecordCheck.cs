@@ -1,7 +1,7 @@
 using System.Text;
+using RocketAspire.Broker.Lite;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Sending;
@@ -30,14 +30,11 @@ internal static class RecordCheck
         if (MessageSysFlag.TransactionOf(record.SysFlag) == MessageSysFlag.TransactionPrepared)
             return "its sysFlag marks it as part of a transaction, but it lacks the property TRAN_MSG";
         var properties = record.Properties.Span;
-        var lite = IsLiteParent(topic) ? MessageProperties.Find(properties, "__LITE_TOPIC"u8) : default;
+        var lite = LiteService.IsParent(topic) ? MessageProperties.Find(properties, "__LITE_TOPIC"u8) : default;
         if (!lite.IsEmpty && LiteTopics.WhyInvalid(Encoding.UTF8.GetString(lite)) is { } invalid) return invalid;
         var limit = PropertyRoom.LimitOf(topic.TopicName, lite.Length);
         return properties.Length <= limit
             ? null
             : $"its properties take {properties.Length} bytes with those of the broker, and the limit for such a message is {limit}";
     }
-
-    private static bool IsLiteParent(TopicConfig topic) =>
-        topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) == TopicAttributes.LiteType;
 }

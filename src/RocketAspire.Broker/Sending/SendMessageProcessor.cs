@@ -110,12 +110,6 @@ internal sealed class SendMessageProcessor(
             _ => Answer(request, ResponseCode.ServiceNotAvailable, "service not available now: the store has been shut down"),
         };
 
-    private RemotingCommand Answer(RemotingCommand request, int responseCode, string? remark)
-    {
-        var options = liveOptions.Current;
-        var response = request.CreateResponse(responseCode, remark);
-        response.ExtFields.Add(MessageProperties.MsgRegion, options.RegionId);
-        response.ExtFields.Add(MessageProperties.TraceSwitch, options.TraceOn);
-        return response;
-    }
+    private RemotingCommand Answer(RemotingCommand request, int responseCode, string? remark) =>
+        SendParts.Answer(request, responseCode, remark, liveOptions.Current);
 }

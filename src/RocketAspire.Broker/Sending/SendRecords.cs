@@ -96,7 +96,7 @@ internal sealed class SendRecords(
         var isHalf = isTransaction && !(_rules.RetriesLeaveTransactions && IsRetry(header, sent));
         var properties = isHalf ? marks.AddToHalf(sent) : marks.AddTo(sent);
         if (_rules.HasPrioritiesAndLiteTopics) queueId = PriorityQueues.Pick(ref properties, topic, queueId);
-        var record = CreateRecord(connection, header, topic, queueId, message.Flag, message.Body, properties);
+        var record = CreateRecord(connection, header, topic, queueId, new(message.Flag, message.Body, properties));
         // Producers set this flag by the property, also on a retry.
         if (isTransaction) record.SysFlag &= ~MessageSysFlag.TransactionRollback;
         if (timers.Check(record, out var timed) is { } wrongTime) return wrongTime;
@@ -127,7 +127,7 @@ internal sealed class SendRecords(
         wait = Waits(outer);
         if (_rules.AppendsBatchProperties)
         {
-            var batch = CreateRecord(connection, header, topic, queueId, header.Flag, request.Body, marks.AddToBatch(outer));
+            var batch = CreateRecord(connection, header, topic, queueId, new(header.Flag, request.Body, marks.AddToBatch(outer)));
             return SplitBatch(batch, messages, records);
         }
 
@@ -181,27 +181,12 @@ internal sealed class SendRecords(
     }
 
     private MessageRecord CreateRecord(
-        RemotingConnection connection,
-        SendMessageRequestHeader header,
-        TopicConfig topic,
-        int queueId,
-        int flag,
-        ReadOnlyMemory<byte> body,
-        byte[] properties
-    ) =>
-        new()
-        {
-            Topic = topic.TopicName,
-            QueueId = queueId,
-            Flag = flag,
-            SysFlag = topic.TopicFilterType == "MULTI_TAG" ? header.SysFlag | MessageSysFlag.MultiTags : header.SysFlag,
-            BornTimestamp = header.BornTimestamp,
-            BornHost = connection.RemoteEndPoint,
-            StoreHost = address.Host,
-            ReconsumeTimes = header.ReconsumeTimes ?? 0,
-            Body = body,
-            Properties = properties,
-        };
+        RemotingConnection connection, SendMessageRequestHeader header, TopicConfig topic, int queueId, BatchMessage message)
+    {
+        var record = SendParts.Record(connection, header, topic.TopicName, queueId, message, address.Host);
+        if (topic.TopicFilterType == "MULTI_TAG") record.SysFlag |= MessageSysFlag.MultiTags;
+        return record;
+    }
 
     /// <summary>Whether the producer waits for disk and replicas.</summary>
     private static bool Waits(ReadOnlySpan<byte> properties) =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Settings;
@@ -41,15 +40,16 @@ internal sealed class SendReplyMessageProcessor(
         if (!SendMessageRequestHeader.TryRead(request, out var header, out var problem))
             return request.CreateResponse(ResponseCode.SystemError, problem);
         if (check.Check(connection, header, out var topic, out var queueId) is { } refusal)
-            return Answer(request, refusal.Code, refusal.Remark);
+            return SendParts.Answer(request, refusal.Code, refusal.Remark, liveOptions.Current);
         var properties = header.Properties is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text) : [];
         var failure = await PushAsync(connection, request, header, properties, cancellationToken).ConfigureAwait(false);
-        var response = Answer(request, failure is null ? ResponseCode.Success : ResponseCode.SystemError, failure);
+        var options = liveOptions.Current;
+        var response = SendParts.Answer(request, failure is null ? ResponseCode.Success : ResponseCode.SystemError, failure, options);
 
         // Java's client reads the id of any success.
         var answer = new SendMessageResponseHeader { MsgId = "0", QueueId = queueId };
-        var record = Record(connection, request, header, topic.TopicName, queueId, properties);
-        var options = liveOptions.Current;
+        var record = SendParts.Record(
+            connection, header, topic.TopicName, queueId, new(header.Flag, request.Body, properties), address.Host);
         if (options.StoreReplyMessageEnable && RecordCheck.Check(record, topic, options.Store.MaxMessageSizeBytes) is null)
         {
             var result = writer.Append(record);
@@ -75,7 +75,7 @@ internal sealed class SendReplyMessageProcessor(
 
         if (producers.FindClient(clientId) is not { } client) return $"push reply message fail, channel of <{clientId}> not found.";
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var stamped = MessageProperties.With(properties, MessageProperties.PushReplyTime, now.ToString(CultureInfo.InvariantCulture));
+        var stamped = MessageProperties.With(properties, MessageProperties.PushReplyTime, now);
         var push = new ReplyMessageRequestHeader
         {
             ProducerGroup = header.ProducerGroup,
@@ -110,36 +110,5 @@ internal sealed class SendReplyMessageProcessor(
         }
 
         return $"push reply message to {clientId}fail.";
-    }
-
-    private MessageRecord Record(
-        RemotingConnection connection,
-        RemotingCommand request,
-        SendMessageRequestHeader header,
-        string topic,
-        int queueId,
-        byte[] properties
-    ) =>
-        new()
-        {
-            Topic = topic,
-            QueueId = queueId,
-            Flag = header.Flag,
-            SysFlag = header.SysFlag,
-            BornTimestamp = header.BornTimestamp,
-            BornHost = connection.RemoteEndPoint,
-            StoreHost = address.Host,
-            ReconsumeTimes = header.ReconsumeTimes ?? 0,
-            Body = request.Body,
-            Properties = properties,
-        };
-
-    private RemotingCommand Answer(RemotingCommand request, int responseCode, string? remark)
-    {
-        var options = liveOptions.Current;
-        var response = request.CreateResponse(responseCode, remark);
-        response.ExtFields.Add(MessageProperties.MsgRegion, options.RegionId);
-        response.ExtFields.Add(MessageProperties.TraceSwitch, options.TraceOn);
-        return response;
     }
 }

@@ -76,7 +76,7 @@ internal sealed record BrokerOptions
 
     public string MsgTraceTopicName { get; init; } = "RMQ_SYS_TRACE_TOPIC";
 
-    public string MessageDelayLevel { get; init; } = DelayLevels.DefaultText;
+    public string MessageDelayLevel { get; init; } = DelayLevelText.Default;
 
     public TimeSpan FlushConsumerOffsetInterval { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -25,7 +25,7 @@ internal static class BrokerOptionsReader
         var role = group is null ? settings.Get(BrokerConf.BrokerRole) : BrokerRole.AsyncMaster;
         var id = role == BrokerRole.Slave ? settings.Get(BrokerConf.BrokerId) : 0;
         if (role == BrokerRole.Slave && id <= 0) return Fail(out problem, "brokerId: a slave's must be above 0");
-        if (DelayLevels.Parse(settings.Get(BrokerConf.MessageDelayLevel)) is not { } delays)
+        if (DelayLevelText.Parse(settings.Get(BrokerConf.MessageDelayLevel)) is not { } delays)
             return Fail(out problem, "messageDelayLevel: must be blank-separated times such as 1s 5m 2h");
         if (ReadNameServers(nameServers ?? settings.Get(BrokerConf.NamesrvAddr), out var addresses) is { } wrongAddress)
             return Fail(out problem, wrongAddress);
@@ -72,8 +72,6 @@ internal static class BrokerOptionsReader
             MessageDelayLevel = settings.Get(BrokerConf.MessageDelayLevel),
             Pop = PopOptions.Read(settings),
             Lite = LiteOptions.Read(settings),
-            Limits = LimitOptions.Read(settings),
-            File = settings.File,
             FilePath = filePath,
             BehaveLike = settings.Get(BrokerConf.BehaveLike),
         };

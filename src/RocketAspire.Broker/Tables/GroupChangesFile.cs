@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Remoting;
 using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Tables;
@@ -82,42 +83,33 @@ internal sealed class GroupChangesFile(
 
     private async Task SaveAsync(bool mayWriteChanges)
     {
-        await _writing.WaitAsync().ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_writing).ConfigureAwait(false);
+        // Writing k changes k times and then the table of n entries costs least when k is about the root of 2n.
+        var entries = ((IPacedTable)table).Count;
+        var most = mayWriteChanges && entries >= TablePacer.LeastPacedEntries ? (int)Math.Sqrt(2.0 * entries) : 0;
+        var (change, version, delta) = table.Unsaved(most);
+        if (mayWriteChanges && change == _durableChange) return;
+        if (delta is { Entries.Count: > 0 })
         {
-            // Writing k changes k times and then the table of n entries costs least when k is about the root of 2n.
-            var entries = ((IPacedTable)table).Count;
-            var most = mayWriteChanges && entries >= TablePacer.LeastPacedEntries ? (int)Math.Sqrt(2.0 * entries) : 0;
-            var (change, version, delta) = table.Unsaved(most);
-            if (mayWriteChanges && change == _durableChange) return;
-            if (delta is { Entries.Count: > 0 })
-            {
-                await _file.WriteAsync(Encode(delta)).ConfigureAwait(false);
-            }
-            else if (delta is null)
-            {
-                await whole.WriteNowAsync().ConfigureAwait(false);
-                table.Saved(change);
-                _savedCounter = version.Counter;
-            }
+            await _file.WriteAsync(Encode(delta)).ConfigureAwait(false);
+        }
+        else if (delta is null)
+        {
+            await whole.WriteNowAsync().ConfigureAwait(false);
+            table.Saved(change);
+            _savedCounter = version.Counter;
+        }
 
-            _durableChange = change;
-        }
-        finally
-        {
-            _writing.Release();
-        }
+        _durableChange = change;
     }
 
     private byte[] Encode(TableDelta delta)
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("after", _savedCounter);
         json.Key("changes");
         json.Raw(TableDeltaCodec.Encode(delta));
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     private sealed record Content(long After, TableDelta Delta);

@@ -20,7 +20,7 @@ internal sealed class OffsetFile(string directory, string name, IStorageDevice d
     private string[] Copies => [_path, _path + ".tmp", _path + ".bak"];
 
     /// <summary>The newest whole copy, or null. It repairs nothing, because a repair would make a stale file look new.</summary>
-    public byte[]? Peek() => State.Read(StateFile.Text(Checked), restore: false).Value;
+    public byte[]? Peek() => State.Read(StateFile.Text(CheckedJson), restore: false).Value;
 
     /// <summary>Replaces the file and its .bak, so that damage can't bring the earlier content back.</summary>
     public void Replace(ReadOnlySpan<byte> content) => new StateFile(_path, device) { IsMirrored = true }.Write(content);
@@ -28,7 +28,8 @@ internal sealed class OffsetFile(string directory, string name, IStorageDevice d
     /// <summary>Keeps content that is about to be replaced, for an operator who needs it.</summary>
     public void SetAside(ReadOnlySpan<byte> content) => new StateFile(_path + ".replaced", device).Write(content);
 
-    private static byte[] Checked(byte[] content)
+    /// <exception cref="FormatException">It is no JSON.</exception>
+    public static byte[] CheckedJson(byte[] content)
     {
         FastJson.Parse(content);
         return content;

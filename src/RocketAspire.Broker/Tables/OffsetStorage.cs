@@ -60,12 +60,10 @@ internal sealed class OffsetStorage : ITableStorage
 
     private static byte[] LmqGroupsOf(byte[]? content)
     {
-        var json = new FastJsonWriter(quoteKeys: true);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys: true);
         foreach (var (key, offset) in FastJson.Parse(content ?? [.. "{}"u8])[LmqGroups].Properties)
             json.Property(key.ToString(), offset.AsInt64());
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <summary>The offsets of a file in one order and form, so that equal offsets have equal bytes.</summary>

@@ -37,8 +37,7 @@ internal static class TableDeltaCodec
 
     public static byte[] Encode(TableDelta delta)
     {
-        var json = new FastJsonWriter(quoteKeys: true);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys: true);
         json.Property("remove", delta.Entries.Where(static entry => entry.Json is null).Select(static entry => entry.Key));
         json.StartObject("set");
         foreach (var (key, value) in delta.Entries)
@@ -56,8 +55,7 @@ internal static class TableDeltaCodec
             version.Write(json);
         }
 
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <exception cref="FastJsonException">No such body.</exception>

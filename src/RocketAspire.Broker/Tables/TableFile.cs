@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -53,15 +54,8 @@ internal sealed class TableFile : ITableCommit, IDisposable
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
         // Reading repairs the copies and marks the table as changed, so a timer's write would use the same temporary files.
-        await _writing.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await ReadAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            _writing.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_writing, cancellationToken).ConfigureAwait(false);
+        await ReadAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns when every change made so far is durable; at once when it already is.</summary>
@@ -141,20 +135,13 @@ internal sealed class TableFile : ITableCommit, IDisposable
     private async Task WriteAsync()
     {
         var wanted = Volatile.Read(ref _changes);
-        await _writing.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            if (_saved >= wanted) return;
-            var covered = Volatile.Read(ref _changes);
-            var json = _table.ToJson();
-            await SyncLogAsync().ConfigureAwait(false);
-            await _file.WriteAsync(json).ConfigureAwait(false);
-            Volatile.Write(ref _saved, covered);
-        }
-        finally
-        {
-            _writing.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_writing).ConfigureAwait(false);
+        if (_saved >= wanted) return;
+        var covered = Volatile.Read(ref _changes);
+        var json = _table.ToJson();
+        await SyncLogAsync().ConfigureAwait(false);
+        await _file.WriteAsync(json).ConfigureAwait(false);
+        Volatile.Write(ref _saved, covered);
     }
 
     /// <summary>After a power loss, progress that is ahead of the log would skip the messages that take the lost places.</summary>

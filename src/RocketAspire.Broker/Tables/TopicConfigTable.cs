@@ -79,11 +79,8 @@ internal sealed class TopicConfigTable : ConfigTable<TopicConfig>
     /// Creates a topic as a send to an unknown one does: from the template's permissions, with the smaller of both queue counts. Null when
     /// the template or the limit doesn't allow it, or no changes are taken here.
     /// </summary>
-    public TopicConfig? CreateFromTemplate(string topic, string template, int clientQueueNums, int topicSysFlag) =>
-        CreateFromTemplate(topic, template, clientQueueNums, topicSysFlag, out _);
-
-    /// <summary>As the other; <paramref name="full"/> is the reason when only the limit or a deletion is in the way.</summary>
-    internal TopicConfig? CreateFromTemplate(string topic, string template, int clientQueueNums, int topicSysFlag, out string? full)
+    /// <param name="full">The reason when only the limit or a deletion is in the way.</param>
+    public TopicConfig? CreateFromTemplate(string topic, string template, int clientQueueNums, int topicSysFlag, out string? full)
     {
         TopicConfig created;
         full = null;
@@ -116,11 +113,8 @@ internal sealed class TopicConfigTable : ConfigTable<TopicConfig>
     /// The topic, created with these numbers if it doesn't exist; for retry and dead letter topics. A node that accepts no changes, or is
     /// deleting that topic, returns what it would have created.
     /// </summary>
-    public TopicConfig GetOrCreate(string topic, int queueNums, int perm, int topicSysFlag) =>
-        GetOrCreate(topic, queueNums, perm, topicSysFlag, mayWait: false);
-
-    /// <summary>As the other; <paramref name="mayWait"/> is for a caller that stores no message there, or commits the table.</summary>
-    internal TopicConfig GetOrCreate(string topic, int queueNums, int perm, int topicSysFlag, bool mayWait)
+    /// <param name="mayWait">For a caller that stores no message there, or commits the table.</param>
+    public TopicConfig GetOrCreate(string topic, int queueNums, int perm, int topicSysFlag, bool mayWait = false)
     {
         if (Get(topic) is { } known) return known;
         TopicConfig created;

@@ -1,16 +1,15 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Writing;
+using RocketAspire.Platform;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Timers;
 
 /// <summary>Delivers what waits in an internal topic: steps, and sleeps until the next message is due or one arrives.</summary>
 /// <param name="what">What it does, for the log: "Delivering timed messages".</param>
-/// <param name="step">Delivers what is due, and returns the time until the next message is due.</param>
 /// <param name="logger">Logs failed steps, which are retried after a second.</param>
-internal sealed class DeliveryLoop(MessageStore store, string topic, string what, Func<TimeSpan> step, TimeProvider time, ILogger logger)
-    : IAsyncDisposable
+internal sealed class DeliveryLoop(MessageStore store, string topic, string what, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     /// <summary>Between two looks by a broker that doesn't deliver, and after a failure.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
@@ -18,7 +17,7 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     /// <summary>The longest sleep, which bounds the delay when the clock jumps ahead.</summary>
     public static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
 
-    private readonly SemaphoreSlim _wake = new(0, 1);
+    private readonly WakeSignal _wake = new(time);
     private readonly CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
 
@@ -30,25 +29,15 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     /// <summary>The time until the next step of a broker that accepts no writes now.</summary>
     public static TimeSpan PauseAfterRefusal(MessageWriter writer) => writer.NeverAcceptsWrites ? LongestSleep : IdleInterval;
 
-    public void Start()
+    /// <param name="step">Delivers what is due, and returns the time until the next message is due.</param>
+    public void Start(Func<TimeSpan> step)
     {
         store.Arrived += OnArrived;
-        _loop = Task.Run(RunAsync);
+        _loop = Task.Run(() => RunAsync(step));
     }
 
     /// <summary>Looks at once whether something is due, and may be delivered now.</summary>
-    public void Wake()
-    {
-        if (_wake.CurrentCount > 0) return;
-        try
-        {
-            _wake.Release();
-        }
-        catch (SemaphoreFullException)
-        {
-            // Another arrival was quicker: the loop wakes anyway.
-        }
-    }
+    public void Wake() => _wake.Set();
 
     /// <summary>Completes after a step that began after this call. It never completes when the loop stops first.</summary>
     public Task StepAsync()
@@ -65,7 +54,6 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
         _stop.Dispose();
-        _wake.Dispose();
     }
 
     private void OnArrived(MessageArrival arrival)
@@ -73,7 +61,7 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
         if (arrival.Topic == topic) Wake();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Func<TimeSpan> step)
     {
         while (!IsStopping)
         {
@@ -90,21 +78,8 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
             }
 
             awaited?.SetResult();
-            await SleepAsync(wait).ConfigureAwait(false);
-        }
-    }
-
-    private async Task SleepAsync(TimeSpan wait)
-    {
-        using var limit = new CancellationTokenSource(wait < LongestSleep ? wait : LongestSleep, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
-        try
-        {
-            await _wake.WaitAsync(either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            // Due, or stopping.
+            await _wake.WaitAsync(wait < LongestSleep ? wait : LongestSleep, _stop.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -20,49 +20,27 @@ namespace RocketAspire.Broker.Timers;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/schedule/ScheduleMessageService.java
 /// </remarks>
-internal sealed class ScheduleMessageService : IAsyncDisposable
+internal sealed class ScheduleMessageService(
+    MessageStore store, MessageWriter writer, DelayOffsetTable offsets, DelayLevels levels, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
 {
     private const int ReadCount = 32;
     private const int ReadBytes = 256 * 1024;
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly MessageStore _store;
-    private readonly MessageWriter _writer;
-    private readonly DelayOffsetTable _offsets;
-    private readonly DelayLevels _levels;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly DeliveryLoop _loop;
+    private readonly DeliveryLoop _loop = new(store, TopicNames.Schedule, "Delivering delayed messages", time, logger);
 
-    public ScheduleMessageService(
-        MessageStore store,
-        MessageWriter writer,
-        DelayOffsetTable offsets,
-        DelayLevels levels,
-        TimeProvider time,
-        ILogger logger
-    )
-    {
-        _store = store;
-        _writer = writer;
-        _offsets = offsets;
-        _levels = levels;
-        _time = time;
-        _logger = logger;
-        _loop = new DeliveryLoop(store, TopicNames.Schedule, "Delivering delayed messages", DeliverDue, time, logger);
-    }
-
-    public void Start() => _loop.Start();
+    public void Start() => _loop.Start(DeliverDue);
 
     /// <summary>Where a level's delivery stands and its queue ends, for the runtime info: "12,15".</summary>
     public string Progress(int level) => string.Create(
-        CultureInfo.InvariantCulture, $"{_offsets.Get(level) ?? 0},{_store.QueueBounds(TopicNames.Schedule, level - 1).Max}");
+        CultureInfo.InvariantCulture, $"{offsets.Get(level) ?? 0},{store.QueueBounds(TopicNames.Schedule, level - 1).Max}");
 
     /// <summary>
     /// Where the log begins that holds undelivered messages, in bytes; <see cref="long.MaxValue"/> when all are delivered.
     /// </summary>
     public long NeedsFrom() => UndeliveredBound.From(
-        _store, TopicNames.Schedule, Enumerable.Range(1, _levels.Max).Select(level => (level - 1, _offsets.Get(level) ?? 0)));
+        store, TopicNames.Schedule, Enumerable.Range(1, levels.Max).Select(level => (level - 1, offsets.Get(level) ?? 0)));
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
@@ -75,9 +53,9 @@ internal sealed class ScheduleMessageService : IAsyncDisposable
     /// <summary>Delivers what is due in all levels, and returns the time until the next message is due.</summary>
     private TimeSpan DeliverDue()
     {
-        if (!_writer.AcceptsWrites(out _)) return DeliveryLoop.PauseAfterRefusal(_writer);
+        if (!writer.AcceptsWrites(out _)) return DeliveryLoop.PauseAfterRefusal(writer);
         var next = TimeSpan.MaxValue;
-        for (var level = 1; level <= _levels.Max; level++)
+        for (var level = 1; level <= levels.Max; level++)
         {
             var wait = DeliverLevel(level);
             if (wait < next) next = wait;
@@ -90,14 +68,14 @@ internal sealed class ScheduleMessageService : IAsyncDisposable
     {
         while (!_loop.IsStopping)
         {
-            var bounds = _store.QueueBounds(TopicNames.Schedule, level - 1);
-            var offset = Math.Clamp(_offsets.Get(level) ?? bounds.Min, bounds.Min, bounds.Max);
+            var bounds = store.QueueBounds(TopicNames.Schedule, level - 1);
+            var offset = Math.Clamp(offsets.Get(level) ?? bounds.Min, bounds.Min, bounds.Max);
             if (offset >= bounds.Max) return TimeSpan.MaxValue;
-            var read = _store.ReadQueue(TopicNames.Schedule, level - 1, offset, ReadCount, ReadBytes, null);
+            var read = store.ReadQueue(TopicNames.Schedule, level - 1, offset, ReadCount, ReadBytes, null);
             if (read.Status != QueueReadStatus.Found)
             {
                 // The head was cleaned away meanwhile: go on where the queue begins now.
-                if (read.NextBeginOffset > offset) _offsets.Set(level, read.NextBeginOffset);
+                if (read.NextBeginOffset > offset) offsets.Set(level, read.NextBeginOffset);
                 return RetryInterval;
             }
 
@@ -106,7 +84,7 @@ internal sealed class ScheduleMessageService : IAsyncDisposable
                 var wait = UntilDue(record, level);
                 if (wait > TimeSpan.Zero) return wait;
                 if (Deliver(record, level) is { } retry) return retry;
-                _offsets.Set(level, record.QueueOffset + 1);
+                offsets.Set(level, record.QueueOffset + 1);
             }
         }
 
@@ -115,43 +93,33 @@ internal sealed class ScheduleMessageService : IAsyncDisposable
 
     private TimeSpan UntilDue(MessageRecord record, int level)
     {
-        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        var dueAt = record.StoreTimestamp + _levels.DelayMs(level);
+        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var dueAt = record.StoreTimestamp + levels.DelayMs(level);
 
         // A clock that was set back must not hold messages for longer than their delay.
-        if (dueAt > now + _levels.DelayMs(level)) return TimeSpan.Zero;
+        if (dueAt > now + levels.DelayMs(level)) return TimeSpan.Zero;
         return TimeSpan.FromMilliseconds(dueAt - now);
     }
 
     private TimeSpan? Deliver(MessageRecord record, int level)
     {
-        var properties = record.Properties.Span;
-        var topic = MessageProperties.Get(properties, MessageProperties.RealTopic);
-        if (topic is null
-            || topic == TopicNames.TransHalf
-            || !int.TryParse(
-                MessageProperties.Get(properties, MessageProperties.RealQueueId),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var queueId
-            )
-        )
+        if (record.RealPlace() is not var (topic, queueId) || topic == TopicNames.TransHalf)
         {
             // No consumer could ever receive it, and it must not block the level.
-            Log.DelayNotDelivered(_logger, level, $"the record at {record.PhysicalOffset} names no topic to go to and is skipped", 0);
+            Log.DelayNotDelivered(logger, level, $"the record at {record.PhysicalOffset} names no topic to go to and is skipped", 0);
             return null;
         }
 
         // As in Apache, the message keeps its level for the consumer to see, so it must bypass the delay this time.
-        var moved = _writer.Deleted.Move(record, record.Copy(topic, queueId, record.Properties), _writer.AppendNow);
+        var moved = writer.Deleted.Move(record, record.Copy(topic, queueId, record.Properties), writer.AppendNow);
         if (moved is not { IsOk: false } result) return null;
         if (result.Status == AppendStatus.TopicTooLong)
         {
-            Log.DelayNotDelivered(_logger, level, $"the record at {record.PhysicalOffset} names too long a topic and is skipped", 0);
+            Log.DelayNotDelivered(logger, level, $"the record at {record.PhysicalOffset} names too long a topic and is skipped", 0);
             return null;
         }
 
-        Log.DelayNotDelivered(_logger, level, result.Status.ToString(), (long)RetryInterval.TotalMilliseconds);
+        Log.DelayNotDelivered(logger, level, result.Status.ToString(), (long)RetryInterval.TotalMilliseconds);
         return RetryInterval;
     }
 }

@@ -71,17 +71,7 @@ internal sealed class TimerAdmission(LiveOptions liveOptions, TimeProvider time)
 
     private static MessageRecord ToWaiting(MessageRecord message, long deliverAt)
     {
-        var properties = MessageProperties.With(
-            message.Properties.Span,
-            MessageProperties.TimerOutMs,
-            TimerProperties.OutMs(deliverAt).ToString(CultureInfo.InvariantCulture)
-        );
-        properties = MessageProperties.With(properties, MessageProperties.RealTopic, message.Topic);
-        properties = MessageProperties.With(
-            properties,
-            MessageProperties.RealQueueId,
-            message.QueueId.ToString(CultureInfo.InvariantCulture)
-        );
-        return message.Copy(TopicNames.Timer, 0, properties);
+        var properties = MessageProperties.With(message.Properties.Span, MessageProperties.TimerOutMs, TimerProperties.OutMs(deliverAt));
+        return message.Copy(TopicNames.Timer, 0, message.WithRealPlace(properties));
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
@@ -127,9 +126,7 @@ internal sealed class TimerDelivery(
     {
         // A recall whose queue entry has lost its mark.
         if (MessageProperties.Get(record.Properties.Span, MessageProperties.TimerDeleteUniqKey) is not null) return null;
-        var topic = MessageProperties.Get(record.Properties.Span, MessageProperties.RealTopic);
-        var queue = MessageProperties.Get(record.Properties.Span, MessageProperties.RealQueueId);
-        if (topic is null || !int.TryParse(queue, NumberStyles.None, CultureInfo.InvariantCulture, out var queueId))
+        if (record.RealPlace() is not var (topic, queueId))
         {
             // No consumer could ever receive it.
             Log.TimedMessageNotDelivered(logger, record.QueueOffset, "it names no topic to go to and is skipped");
@@ -149,16 +146,9 @@ internal sealed class TimerDelivery(
             return null;
         }
 
-        var properties = MessageProperties.With(
-            rules.TimedMessagesKeepRealTopic ? record.Properties.Span : WithoutRealPlace(record),
-            MessageProperties.TimerEnqueueMs,
-            record.StoreTimestamp.ToString(CultureInfo.InvariantCulture)
-        );
-        properties = MessageProperties.With(
-            properties,
-            MessageProperties.TimerDequeueMs,
-            time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)
-        );
+        var kept = rules.TimedMessagesKeepRealTopic ? record.Properties.Span : WithoutRealPlace(record);
+        var properties = MessageProperties.With(kept, MessageProperties.TimerEnqueueMs, record.StoreTimestamp);
+        properties = MessageProperties.With(properties, MessageProperties.TimerDequeueMs, time.GetUtcNow().ToUnixTimeMilliseconds());
         // Consumers don't need the times.
         return record.Copy(topic, queueId, PropertyRoom.Fits(properties) ? properties : WithoutRealPlace(record));
     }

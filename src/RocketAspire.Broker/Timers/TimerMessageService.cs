@@ -21,7 +21,9 @@ namespace RocketAspire.Broker.Timers;
 /// each thousand.
 /// </para>
 /// </remarks>
-internal sealed class TimerMessageService : IAsyncDisposable
+internal sealed class TimerMessageService(
+    MessageStore store, MessageWriter writer, TimerDelivery delivery, TimerProgressLog progress, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
 {
     private const int ReadCount = 4096;
 
@@ -29,14 +31,8 @@ internal sealed class TimerMessageService : IAsyncDisposable
     private const int ProgressEvery = 1000;
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly MessageStore _store;
-    private readonly MessageWriter _writer;
-    private readonly TimerDelivery _delivery;
-    private readonly TimerProgressLog _progress;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
     private readonly TimerWheel _wheel = new();
-    private readonly DeliveryLoop _loop;
+    private readonly DeliveryLoop _loop = new(store, TopicNames.Timer, "Delivering timed messages", time, logger);
 
     // The term whose log the wheel was read from; -1 when it wasn't.
     private int _term = -1;
@@ -52,18 +48,6 @@ internal sealed class TimerMessageService : IAsyncDisposable
 
     private volatile TimerCheckpoint? _checkpoint;
 
-    internal TimerMessageService(
-        MessageStore store, MessageWriter writer, TimerDelivery delivery, TimerProgressLog progress, TimeProvider time, ILogger logger)
-    {
-        _store = store;
-        _writer = writer;
-        _delivery = delivery;
-        _progress = progress;
-        _time = time;
-        _logger = logger;
-        _loop = new DeliveryLoop(store, TopicNames.Timer, "Delivering timed messages", Step, time, logger);
-    }
-
     /// <summary>Messages that wait, as far as this broker knows.</summary>
     public long Waiting => _wheel.Waiting;
 
@@ -72,11 +56,11 @@ internal sealed class TimerMessageService : IAsyncDisposable
     public long BehindMs => Math.Max(0, Now() - Volatile.Read(ref _delivering));
 
     /// <summary>Messages in the queue of which this broker doesn't know yet; 0 while it doesn't deliver.</summary>
-    public long NotTaken => Volatile.Read(ref _low) < 0 ? 0 : Math.Max(0, _store.QueueBounds(TopicNames.Timer, 0).Max - _wheel.Next);
+    public long NotTaken => Volatile.Read(ref _low) < 0 ? 0 : Math.Max(0, store.QueueBounds(TopicNames.Timer, 0).Max - _wheel.Next);
 
     /// <summary>For how long the first of those has been stored.</summary>
     public long NotTakenMs =>
-        NotTaken > 0 && _store.StoreTimeAt(TopicNames.Timer, 0, _wheel.Next) is > 0 and var storedAt ? Math.Max(0, Now() - storedAt) : 0;
+        NotTaken > 0 && store.StoreTimeAt(TopicNames.Timer, 0, _wheel.Next) is > 0 and var storedAt ? Math.Max(0, Now() - storedAt) : 0;
 
     /// <summary>How far delivery has come, for a slave that may have to go on with it; null while this broker doesn't deliver.</summary>
     public TimerCheckpoint? Checkpoint => _checkpoint;
@@ -94,19 +78,17 @@ internal sealed class TimerMessageService : IAsyncDisposable
         }
     }
 
-    public void Start() => _loop.Start();
-
-    internal void Start(ITimedReceiver receiver)
+    public void Start(ITimedReceiver receiver)
     {
-        _delivery.Receiver = receiver;
-        Start();
+        delivery.Receiver = receiver;
+        _loop.Start(Step);
     }
 
     /// <summary>Where the log begins that holds messages that wait, in bytes; <see cref="long.MaxValue"/> when none does.</summary>
     public long NeedsFrom()
     {
         var low = Volatile.Read(ref _low);
-        return UndeliveredBound.From(_store, TopicNames.Timer, [(0, low >= 0 ? low : _progress.Read().Low)]);
+        return UndeliveredBound.From(store, TopicNames.Timer, [(0, low >= 0 ? low : progress.Read().Low)]);
     }
 
     /// <summary>Looks at once whether something is due, and may be delivered now.</summary>
@@ -120,23 +102,23 @@ internal sealed class TimerMessageService : IAsyncDisposable
     /// <summary>Delivers what is due, and returns the time until the next message is due.</summary>
     private TimeSpan Step()
     {
-        if (!_writer.AcceptsWrites(out _))
+        if (!writer.AcceptsWrites(out _))
         {
             Volatile.Write(ref _low, -1);
             _checkpoint = null;
-            return DeliveryLoop.PauseAfterRefusal(_writer);
+            return DeliveryLoop.PauseAfterRefusal(writer);
         }
 
         // What was delivered by others, or before the last start, is known when the queues have come to where this term begins.
         // Within a term the log alone would not say it all: a record just appended is not in the queues yet.
-        if (_store.Terms.Entries is [.., var current] && _store.DispatchedOffset < current.StartOffset) return RetryInterval;
-        var term = _store.Terms.Last;
+        if (store.Terms.Entries is [.., var current] && store.DispatchedOffset < current.StartOffset) return RetryInterval;
+        var term = store.Terms.Last;
         if (_term != term)
         {
-            _wheel.Reset(_progress.Read(), _store.QueueBounds(TopicNames.Timer, 0).Min, Now());
+            _wheel.Reset(progress.Read(), store.QueueBounds(TopicNames.Timer, 0).Min, Now());
             _term = term;
             _unfinished = null;
-            _delivery.BeginTerm();
+            delivery.BeginTerm();
         }
 
         var now = Now();
@@ -159,7 +141,7 @@ internal sealed class TimerMessageService : IAsyncDisposable
 
     private void TakeArrivals()
     {
-        while (_store.Queries.ReadEntries(TopicNames.Timer, 0, _wheel.Next, ReadCount) is { Count: > 0 } entries)
+        while (store.Queries.ReadEntries(TopicNames.Timer, 0, _wheel.Next, ReadCount) is { Count: > 0 } entries)
         {
             foreach (var entry in entries) _wheel.Add(_wheel.Next, DueOf(_wheel.Next, entry));
         }
@@ -171,17 +153,17 @@ internal sealed class TimerMessageService : IAsyncDisposable
     /// </summary>
     private long DueOf(long offset, QueueEntryInfo entry) =>
         entry.TagsCode > int.MaxValue && entry.TagsCode % TimerProperties.PrecisionMs == 0 ? entry.TagsCode
-        : _delivery.Read(offset) is { } record ? TimerProperties.DueCode(record.Properties.Span)
+        : delivery.Read(offset) is { } record ? TimerProperties.DueCode(record.Properties.Span)
         : 0;
 
     private void OpenWindow()
     {
         var before = _wheel.BeginWindow(Now());
         var low = long.MaxValue;
-        for (var at = Math.Max(_wheel.Low, _store.QueueBounds(TopicNames.Timer, 0).Min); at < _wheel.Next;)
+        for (var at = Math.Max(_wheel.Low, store.QueueBounds(TopicNames.Timer, 0).Min); at < _wheel.Next;)
         {
             if (
-                _store.Queries.ReadEntries(TopicNames.Timer, 0, at, (int)Math.Min(ReadCount, _wheel.Next - at))
+                store.Queries.ReadEntries(TopicNames.Timer, 0, at, (int)Math.Min(ReadCount, _wheel.Next - at))
                 is not { Count: > 0 } entries
             )
             {
@@ -206,7 +188,7 @@ internal sealed class TimerMessageService : IAsyncDisposable
             if (_wheel.NextDue <= now)
             {
                 // A recall that was answered before this moment may not have reached the wheel yet.
-                _store.CatchUp();
+                store.CatchUp();
                 TakeArrivals();
             }
 
@@ -232,11 +214,11 @@ internal sealed class TimerMessageService : IAsyncDisposable
         HashSet<string> takenBack;
         try
         {
-            takenBack = _delivery.ReadTakenBack(messages);
+            takenBack = delivery.ReadTakenBack(messages);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            Log.BackgroundFailed(_logger, "Reading what is taken back", e.Message, e);
+            Log.BackgroundFailed(logger, "Reading what is taken back", e.Message, e);
             return 0;
         }
 
@@ -246,11 +228,11 @@ internal sealed class TimerMessageService : IAsyncDisposable
         {
             // A recall applies to its whole second, so such a second is recorded in one piece.
             var part = takenBack.Count > 0 ? messages.Count - i : Math.Min(ProgressEvery, messages.Count - i);
-            var done = _delivery.Deliver(messages, i, part, takenBack);
+            var done = delivery.Deliver(messages, i, part, takenBack);
             if (done > 0)
             {
-                var progress = _wheel.Delivered(due, messages[i + done - 1].Offset, done);
-                if (done == part || takenBack.Count == 0) _progress.Write(progress);
+                var reached = _wheel.Delivered(due, messages[i + done - 1].Offset, done);
+                if (done == part || takenBack.Count == 0) progress.Write(reached);
             }
 
             i += done;
@@ -262,5 +244,5 @@ internal sealed class TimerMessageService : IAsyncDisposable
         return -1;
     }
 
-    private long Now() => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long Now() => time.GetUtcNow().ToUnixTimeMilliseconds();
 }

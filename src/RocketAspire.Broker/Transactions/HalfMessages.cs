@@ -39,12 +39,7 @@ internal static class HalfMessages
     /// <summary>A message as it waits for its transaction: in the half topic, with the place it is meant for in its properties.</summary>
     public static MessageRecord ToHalf(MessageRecord message)
     {
-        var properties = MessageProperties.With(message.Properties.Span, MessageProperties.RealTopic, message.Topic);
-        properties = MessageProperties.With(
-            properties,
-            MessageProperties.RealQueueId,
-            message.QueueId.ToString(CultureInfo.InvariantCulture)
-        );
+        var properties = message.WithRealPlace(message.Properties.Span);
         // A service that passes on the properties of a consumed message would name that message's transaction, which has ended.
         if (!MessageProperties.Find(properties, OriginName).IsEmpty)
             properties = MessageProperties.Without(properties, MessageProperties.TransactionPreparedQueueOffset);
@@ -67,19 +62,9 @@ internal static class HalfMessages
     /// <param name="leftOut">The properties for which the copy has no room; null when it has all.</param>
     public static MessageRecord ToCopy(MessageRecord half, long origin, int? checkTimes, out string? leftOut)
     {
-        var properties = MessageProperties.With(
-            half.Properties.Span,
-            MessageProperties.TransactionPreparedQueueOffset,
-            origin.ToString(CultureInfo.InvariantCulture)
-        );
+        var properties = MessageProperties.With(half.Properties.Span, MessageProperties.TransactionPreparedQueueOffset, origin);
         if (checkTimes is { } times)
-        {
-            properties = MessageProperties.With(
-                properties,
-                MessageProperties.TransactionCheckTimes,
-                times.ToString(CultureInfo.InvariantCulture)
-            );
-        }
+            properties = MessageProperties.With(properties, MessageProperties.TransactionCheckTimes, times);
 
         return Copy(half, TopicNames.TransHalf, QueueId, PropertyRoom.Fit(properties, out leftOut), half.SysFlag, 0);
     }
@@ -114,9 +99,7 @@ internal static class HalfMessages
         message.QueueOffset = half.QueueOffset;
         message.PhysicalOffset = half.PhysicalOffset;
         message.StoreTimestamp = half.StoreTimestamp;
-        var body = new byte[MessageRecordCodec.Measure(message)];
-        MessageRecordCodec.Encode(message, body);
-        return body;
+        return MessageRecordCodec.EncodeAll(message);
     }
 
     /// <summary>The mark that a half message is done with.</summary>
@@ -169,25 +152,10 @@ internal static class HalfMessages
     }
 
     private static MessageRecord Copy(
-        MessageRecord from,
-        string topic,
-        int queueId,
-        ReadOnlyMemory<byte> properties,
-        int sysFlag,
-        long preparedOffset
-    ) =>
-        new()
-        {
-            Topic = topic,
-            QueueId = queueId,
-            Flag = from.Flag,
-            SysFlag = sysFlag,
-            BornTimestamp = from.BornTimestamp,
-            BornHost = from.BornHost,
-            StoreHost = from.StoreHost,
-            ReconsumeTimes = from.ReconsumeTimes,
-            PreparedTransactionOffset = preparedOffset,
-            Body = from.Body,
-            Properties = properties,
-        };
+        MessageRecord from, string topic, int queueId, ReadOnlyMemory<byte> properties, int sysFlag, long preparedOffset)
+    {
+        var copy = from.Copy(topic, queueId, properties, preparedOffset: preparedOffset);
+        copy.SysFlag = sysFlag;
+        return copy;
+    }
 }

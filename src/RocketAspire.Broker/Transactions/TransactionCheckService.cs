@@ -8,58 +8,29 @@ using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Transactions;
 
-/// <summary>
-/// Runs a round of checks every transactionCheckInterval, while this node takes writes. <see cref="Start"/> and <see cref="StopAsync"/> may
-/// follow each other as its role changes.
-/// </summary>
+/// <summary>Runs a round of checks every transactionCheckInterval, while this node takes writes.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/transaction/TransactionalMessageCheckService.java
 /// </remarks>
-internal sealed class TransactionCheckService : IAsyncDisposable
+internal sealed class TransactionCheckService(
+    MessageStore store, MessageWriter writer, ReplicatedTables tables, ProducerTable producers, LiveOptions liveOptions, TimeProvider time,
+    ILogger logger) : IAsyncDisposable
 {
-    private readonly Lock _gate = new();
-    private readonly TransactionCheckRound _round;
-    private readonly MessageWriter _writer;
-    private readonly LiveOptions _liveOptions;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TransactionCheckRound _round = new(store, writer, tables, new(producers, logger), liveOptions, time, logger);
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Completes after the next round; null while no caller waits for one.
     private TaskCompletionSource<bool>? _nextRound;
-    private CancellationTokenSource? _stop;
     private Task _loop = Task.CompletedTask;
-
-    public TransactionCheckService(
-        MessageStore store,
-        MessageWriter writer,
-        ReplicatedTables tables,
-        ProducerTable producers,
-        LiveOptions liveOptions,
-        TimeProvider time,
-        ILogger logger
-    )
-    {
-        _round = new(store, writer, tables, new ProducerCheck(producers, logger), liveOptions, time, logger);
-        _writer = writer;
-        _liveOptions = liveOptions;
-        _time = time;
-        _logger = logger;
-    }
 
     public TransactionTable Table => _round.Table;
 
     public void Start()
     {
-        lock (_gate)
-        {
-            if (_stop is not null) return;
-            _round.Prepare();
-            _stop = new CancellationTokenSource();
-            var token = _stop.Token;
-            _loop = Task.Run(() => RunAsync(token), CancellationToken.None);
-        }
+        _round.Prepare();
+        _loop = Task.Run(() => RunAsync(_stop.Token), CancellationToken.None);
     }
 
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
@@ -73,26 +44,12 @@ internal sealed class TransactionCheckService : IAsyncDisposable
         return next.Task;
     }
 
-    /// <summary>Returns when no round runs any more; what was known of the log is forgotten.</summary>
-    public async Task StopAsync()
+    public async ValueTask DisposeAsync()
     {
-        CancellationTokenSource? stop;
-        Task loop;
-        lock (_gate)
-        {
-            stop = _stop;
-            loop = _loop;
-            _stop = null;
-        }
-
-        if (stop is null) return;
-        await stop.CancelAsync().ConfigureAwait(false);
-        await loop.ConfigureAwait(false);
-        Table.Forget();
-        stop.Dispose();
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _loop.ConfigureAwait(false);
+        _stop.Dispose();
     }
-
-    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -102,7 +59,7 @@ internal sealed class TransactionCheckService : IAsyncDisposable
             {
                 await PauseAsync(cancellationToken).ConfigureAwait(false);
                 var (awaited, checks) = (Interlocked.Exchange(ref _nextRound, null), _round.Checks);
-                if (_writer.AcceptsWrites(out _)) await _round.RunAsync(cancellationToken).ConfigureAwait(false);
+                if (writer.AcceptsWrites(out _)) await _round.RunAsync(cancellationToken).ConfigureAwait(false);
                 awaited?.SetResult(_round.Checks > checks);
             }
             catch (OperationCanceledException)
@@ -112,14 +69,14 @@ internal sealed class TransactionCheckService : IAsyncDisposable
             catch (Exception e) when (e is IOException or FormatException or ObjectDisposedException)
             {
                 // The next round looks again.
-                Log.BackgroundFailed(_logger, "Checking transactions", e.Message, e);
+                Log.BackgroundFailed(logger, "Checking transactions", e.Message, e);
             }
         }
     }
 
     private async Task PauseAsync(CancellationToken cancellationToken)
     {
-        await Volatile.Read(ref _wake).Task.WaitAsync(_liveOptions.Current.TransactionCheckInterval, _time, cancellationToken)
+        await Volatile.Read(ref _wake).Task.WaitAsync(liveOptions.Current.TransactionCheckInterval, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         // Replaced before the round: a wake during it begins another one.

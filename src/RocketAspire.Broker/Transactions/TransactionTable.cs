@@ -58,12 +58,6 @@ internal sealed class TransactionTable
         }
     }
 
-    /// <summary>Forgets everything, so that the next term reads it anew.</summary>
-    public void Forget()
-    {
-        lock (_gate) Clear(-1);
-    }
-
     public void Began(int term, long half, string topic)
     {
         lock (_gate)
@@ -175,11 +169,7 @@ internal sealed class TransactionTable
 
     private void Enter(int term)
     {
-        if (_term != term) Clear(term);
-    }
-
-    private void Clear(int term)
-    {
+        if (_term == term) return;
         _term = term;
         _ended.Clear();
         _delivered.Clear();

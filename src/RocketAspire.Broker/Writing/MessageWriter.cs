@@ -136,13 +136,8 @@ internal sealed class MessageWriter(
 
     private MessageRecord ToDelayed(MessageRecord record, int level)
     {
-        var properties = MessageProperties.With(record.Properties.Span, MessageProperties.RealTopic, record.Topic);
-        properties = MessageProperties.With(
-            properties,
-            MessageProperties.RealQueueId,
-            record.QueueId.ToString(CultureInfo.InvariantCulture)
-        );
-        properties = MessageProperties.With(properties, MessageProperties.Delay, level.ToString(CultureInfo.InvariantCulture));
+        var properties = record.WithRealPlace(record.Properties.Span);
+        properties = MessageProperties.With(properties, MessageProperties.Delay, level);
         if (liveOptions.Current.Rules.LevelRemovesDeliveryTime)
             properties = DeliveryTimes.Aggregate(properties, static (rest, name) => MessageProperties.Without(rest, name));
         return record.Copy(TopicNames.Schedule, level - 1, properties);
@@ -158,41 +153,10 @@ internal sealed class MessageWriter(
         }
         else
         {
-            OnFailed(result.Status);
+            _counters.PutFailed();
+            replication.OnAppendFailed(result.Status);
         }
 
         return result;
     }
-
-    private void OnFailed(AppendStatus status)
-    {
-        _counters.PutFailed();
-        replication.OnAppendFailed(status);
-    }
-}
-
-internal static class MessageRecordCopies
-{
-    /// <summary>The same message under another topic, queue and properties, not yet placed in the log.</summary>
-    public static MessageRecord Copy(
-        this MessageRecord record,
-        string topic,
-        int queueId,
-        ReadOnlyMemory<byte> properties,
-        int? reconsumeTimes = null
-    ) =>
-        new()
-        {
-            Topic = topic,
-            QueueId = queueId,
-            Flag = record.Flag,
-            SysFlag = record.SysFlag,
-            BornTimestamp = record.BornTimestamp,
-            BornHost = record.BornHost,
-            StoreHost = record.StoreHost,
-            ReconsumeTimes = reconsumeTimes ?? record.ReconsumeTimes,
-            PreparedTransactionOffset = record.PreparedTransactionOffset,
-            Body = record.Body,
-            Properties = properties,
-        };
 }

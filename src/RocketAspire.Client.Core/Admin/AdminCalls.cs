@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.ExceptionServices;
 using System.Text;
 using RocketAspire.Client.Common;
@@ -83,10 +82,16 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public async Task<BrokerView> HoldersAsync(string topic, CancellationToken cancellationToken) =>
         (await Views.OfTopicAsync(topic, cancellationToken).ConfigureAwait(false)).View;
 
-    public static long Offset(string address, int code, RemotingCommand answer) =>
-        long.TryParse(answer.ExtFields["offset"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var offset)
-            ? offset
-            : throw new RocketMQResponseException(address, code, answer.Code, "the response contains no offset");
+    public async Task<long> OffsetAsync(string address, int code, ExtFields fields, CancellationToken cancellationToken) =>
+        ResponseBody.Offset(address, code, await DemandAsync(address, code, fields, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>The settings of a broker or name server.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(string address, int code, CancellationToken cancellationToken) =>
+        Properties(await DemandAsync(address, code, null, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Returns refusals too.</summary>
+    public ValueTask<RemotingCommand> AskAsync(string address, int code, ExtFields? fields, CancellationToken cancellationToken) =>
+        Connection.AskAsync(address, RemotingCommand.CreateRequest(code, fields), cancellationToken);
 
     /// <summary>Reads a body of <c>key=value</c> lines.</summary>
     public static IReadOnlyDictionary<string, string> Properties(RemotingCommand answer)

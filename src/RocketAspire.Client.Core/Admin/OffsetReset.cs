@@ -62,10 +62,9 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
     private async Task<bool> TryAskAsync(string address, ResetOffsetRequestHeader header, CancellationToken cancellationToken)
     {
         const int Code = RequestCode.InvokeBrokerToResetOffset;
-        var answer = await calls.Connection.AskAsync(address, RemotingCommand.CreateRequest(Code, header.ToExtFields()), cancellationToken)
-            .ConfigureAwait(false);
+        var answer = await calls.AskAsync(address, Code, header.ToExtFields(), cancellationToken).ConfigureAwait(false);
         if (answer.Code == ResponseCode.ConsumerNotOnline) return false;
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, Code, answer.Code, answer.Remark);
+        answer.Demand(address, Code);
         foreach (var (queue, offset) in ResponseBody.Read(address, Code, answer, QueueOffsetsBody.Decode).Offsets) Offsets[queue] = offset;
         return true;
     }
@@ -86,10 +85,9 @@ internal sealed class OffsetReset(AdminCalls calls, string topic, string group, 
             var target = place.BrokerOffset;
             if (time is not null)
             {
-                const int Search = RequestCode.SearchOffsetByTimestamp;
                 var fields = new SearchOffsetRequestHeader(topic, queue.QueueId, _header.Timestamp).ToExtFields();
-                var found = await calls.DemandAsync(address, Search, fields, cancellationToken).ConfigureAwait(false);
-                target = AdminCalls.Offset(address, Search, found);
+                target = await calls.OffsetAsync(address, RequestCode.SearchOffsetByTimestamp, fields, cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             targets.Add((queue, place.ConsumerOffset, maySkip ? target : Math.Min(target, place.ConsumerOffset)));

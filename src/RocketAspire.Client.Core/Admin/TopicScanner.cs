@@ -139,21 +139,11 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
     }
 
     /// <summary>The unread range of one queue, and the messages that were read but not returned yet.</summary>
-    private sealed class QueueScan(string address, string topic, int queueId, long begin, long end)
+    private sealed record QueueScan(string Address, string Topic, int QueueId, long Begin, long End)
     {
-        public string Address { get; } = address;
+        public long From { get; set; } = Begin;
 
-        public string Topic { get; } = topic;
-
-        public int QueueId { get; } = queueId;
-
-        public long Begin { get; } = begin;
-
-        public long End { get; } = end;
-
-        public long From { get; set; } = begin;
-
-        public long To { get; set; } = end;
+        public long To { get; set; } = End;
 
         public long Left => Math.Max(0, To - From);
 

@@ -96,9 +96,7 @@ internal sealed class ViewReader(RocketMQConnection connection, AdminScope scope
     public Task<IReadOnlyList<T>> AskAllAsync<T>(int code, ResponseBody.Decoder<T> decode, CancellationToken cancellationToken) =>
         AskAllAsync(
             () => RemotingCommand.CreateRequest(code),
-            (answer, address) => answer.Code == ResponseCode.Success
-                ? ResponseBody.Read(address, code, answer, decode)
-                : throw new RocketMQResponseException(address, code, answer.Code, answer.Remark),
+            (answer, address) => ResponseBody.Read(address, code, answer.Demand(address, code), decode),
             cancellationToken);
 
     private Task<IReadOnlyList<ClusterInfo>> ListsAsync(CancellationToken cancellationToken) =>

@@ -31,7 +31,7 @@ internal sealed class CheckTransactionStateProcessor(ClientGroups groups, ILogge
         var half = new RocketMQReceivedMessage(record!, brokerName: "");
         var group = half.Property(MessageProperties.ProducerGroup);
         if (group is not null && groups.Producer(group) is { } producer)
-            producer.EnqueueCheck(new(connection, request.ExtFields[BrokerNameField.Name], header, half.Record));
+            producer.EnqueueCheck(connection.PeerAddress, request.ExtFields[BrokerNameField.Name], header, half.Record);
         else Log.CheckNotAnswered(logger, connection.RemoteAddress, half.MessageId, $"this client has no producer of group {group}");
         return new((RemotingCommand?)null);
     }

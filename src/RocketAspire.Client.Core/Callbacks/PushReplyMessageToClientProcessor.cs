@@ -10,18 +10,11 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Callbacks;
 
 /// <summary>PUSH_REPLY_MESSAGE_TO_CLIENT (326): delivers the reply to a request of this client.</summary>
-internal sealed class PushReplyMessageToClientProcessor(PendingReplies replies, ILogger logger) : IRequestProcessor
+internal sealed class PushReplyMessageToClientProcessor(PendingReplies replies, ILogger logger)
+    : ImmediateProcessor<ReplyMessageRequestHeader>(RequestCode.PushReplyMessageToClient)
 {
-    public int Code => RequestCode.PushReplyMessageToClient;
-
-    public ValueTask<RemotingCommand?> ProcessAsync(
-        RemotingConnection connection,
-        RemotingCommand request,
-        CancellationToken cancellationToken
-    )
+    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request, ReplyMessageRequestHeader header)
     {
-        if (!RequestHeader.TryRead<ReplyMessageRequestHeader>(request.ExtFields, out var header, out var problem))
-            return new(request.CreateResponse(ResponseCode.SystemError, problem));
         var properties = Encoding.UTF8.GetBytes(header.Properties ?? "");
         properties = MessageProperties.With(properties, MessageProperties.ArriveTime, replies.NowMs.ToString(CultureInfo.InvariantCulture));
         var reply = new RocketMQReceivedMessage(
@@ -42,7 +35,7 @@ internal sealed class PushReplyMessageToClientProcessor(PendingReplies replies, 
             brokerName: "");
         var correlation = reply.Property(MessageProperties.CorrelationId);
         if (correlation is null || !replies.Complete(correlation, reply)) Log.LateReply(logger, correlation);
-        return new(request.CreateResponse(ResponseCode.Success));
+        return request.CreateResponse(ResponseCode.Success);
     }
 
     /// <summary>Java writes some addresses as /1.2.3.4:5.</summary>

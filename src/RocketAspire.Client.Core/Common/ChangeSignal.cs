@@ -9,5 +9,7 @@ internal sealed class ChangeSignal
 
     public void Raise() => Interlocked.Exchange(ref _next, Create()).TrySetResult();
 
+    public void Cancel() => Volatile.Read(ref _next).TrySetCanceled();
+
     private static TaskCompletionSource Create() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

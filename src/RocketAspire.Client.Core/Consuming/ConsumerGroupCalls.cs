@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol;
@@ -232,18 +231,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     public ValueTask<PullResult> PullOneAsync(
         string address, MessageQueue queue, long offset, CancellationToken cancellationToken, SubscriptionData? filter = null)
     {
-        var header = new PullMessageRequestHeader
-        {
-            ConsumerGroup = group,
-            Topic = queue.Topic,
-            QueueId = queue.QueueId,
-            QueueOffset = offset,
-            MaxMsgNums = 1,
-            SysFlag = PullSysFlag.Subscription,
-            Subscription = filter?.SubString ?? "*",
-            ExpressionType = filter?.ExpressionType ?? "TAG",
-        };
-        var request = Request(RequestCode.PullMessage, header.ToExtFields().For(queue.BrokerName), default);
+        var request = client.Connection.Request(RequestCode.PullMessage, PullOf(queue, offset, filter).ToExtFields().For(queue.BrokerName));
         var timeout = PullTime + client.Connection.Options.RequestTimeout;
         return client.Probes.RunAsync(address, PullAsync, cancellationToken);
 
@@ -314,18 +302,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
                 $"the filter '{subscription.SubString}' is no SQL92 ({problem}), and behind a proxy it would select all messages",
                 "correct the expression");
         }
-        var header = new PullMessageRequestHeader
-        {
-            ConsumerGroup = group,
-            Topic = queue.Topic,
-            QueueId = queue.QueueId,
-            QueueOffset = 0,
-            MaxMsgNums = 1,
-            SysFlag = PullSysFlag.Subscription,
-            Subscription = subscription.SubString,
-            SubVersion = subscription.SubVersion,
-            ExpressionType = subscription.ExpressionType,
-        };
+        var header = PullOf(queue, 0, subscription) with { SubVersion = subscription.SubVersion };
         var answer = await AskAsync(address, RequestCode.PullMessage, header.ToExtFields().For(queue.BrokerName), cancellationToken)
             .ConfigureAwait(false);
         if (RefusedCodes.AreAboutFilter(answer.Code, answer.Remark))
@@ -346,6 +323,18 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     private string AnyOf(string brokerName) => NodeOf(brokerName)?.Address ?? throw NoNode(brokerName);
+
+    private PullMessageRequestHeader PullOf(MessageQueue queue, long offset, SubscriptionData? filter) => new()
+    {
+        ConsumerGroup = group,
+        Topic = queue.Topic,
+        QueueId = queue.QueueId,
+        QueueOffset = offset,
+        MaxMsgNums = 1,
+        SysFlag = PullSysFlag.Subscription,
+        Subscription = filter?.SubString ?? "*",
+        ExpressionType = filter?.ExpressionType ?? "TAG",
+    };
 
     /// <summary>Returns the node to ask for the group's offset, and what it means when this node has none.</summary>
     private (string Address, long None) OffsetsOf(MessageQueue queue)
@@ -370,16 +359,11 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     private static RocketMQResponseException NoNode(string brokerName) =>
         new(brokerName, 0, ResponseCode.BrokerNotExist, "no route contains a broker of this group");
 
-    private static long OffsetIn(RemotingCommand answer, string address, int code)
-    {
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
-        return long.TryParse(answer.ExtFields["offset"], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var offset)
-            ? offset
-            : throw new RocketMQResponseException(address, code, answer.Code, "the response contains no offset");
-    }
+    private static long OffsetIn(RemotingCommand answer, string address, int code) =>
+        ResponseBody.Offset(address, code, answer.Demand(address, code));
 
     private ValueTask<RemotingCommand> AskAsync(string address, int code, ExtFields fields, CancellationToken cancellationToken) =>
-        client.Connection.AskAsync(address, Request(code, fields, default), cancellationToken);
+        client.Connection.AskAsync(address, client.Connection.Request(code, fields), cancellationToken);
 
     private ValueTask<RemotingCommand> DemandAsync(
         string address,
@@ -387,8 +371,5 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         ExtFields fields,
         ReadOnlyMemory<byte> body,
         CancellationToken cancellationToken
-    ) => client.Connection.DemandAsync(address, Request(code, fields, body), cancellationToken);
-
-    private RemotingCommand Request(int code, ExtFields fields, ReadOnlyMemory<byte> body) =>
-        new() { Code = code, ExtFields = fields, Body = body, SerializeType = client.Connection.Options.SerializeType };
+    ) => client.Connection.DemandAsync(address, client.Connection.Request(code, fields, body), cancellationToken);
 }

@@ -3,30 +3,22 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
 
-internal sealed class DeliveryInterception
+internal sealed class DeliveryInterception(InterceptorChain<IDeliveryInterceptor> chain, DeliveryContext context)
 {
-    private readonly InterceptorChain<IDeliveryInterceptor> _chain;
-    private readonly DeliveryContext _context;
-
-    private DeliveryInterception(RocketMQConsumerOptions options, IReadOnlyList<RocketMQReceivedMessage> messages, ILogger logger)
-    {
-        _chain = new InterceptorChain<IDeliveryInterceptor>(options.Interceptors, logger);
-        _context = new DeliveryContext(options.Group, messages);
-    }
-
     /// <summary>Calls the interceptors before a handler, in its execution context. Null: there are none.</summary>
     public static DeliveryInterception? Begin(
         RocketMQConsumerOptions options, IReadOnlyList<RocketMQReceivedMessage> messages, ILogger logger)
     {
         if (options.Interceptors.Count == 0) return null;
-        var delivery = new DeliveryInterception(options, messages, logger);
-        delivery._chain.Begin(interceptor => interceptor.BeforeDelivery(delivery._context));
-        return delivery;
+        var chain = new InterceptorChain<IDeliveryInterceptor>(options.Interceptors, logger);
+        var context = new DeliveryContext(options.Group, messages);
+        chain.Begin(interceptor => interceptor.BeforeDelivery(context));
+        return new(chain, context);
     }
 
     public void End(ConsumeResult result, Exception? error)
     {
-        if (error is null) _chain.End(interceptor => interceptor.AfterDelivery(_context, result));
-        else _chain.End(interceptor => interceptor.DeliveryFailed(_context, error));
+        if (error is null) chain.End(interceptor => interceptor.AfterDelivery(context, result));
+        else chain.End(interceptor => interceptor.DeliveryFailed(context, error));
     }
 }

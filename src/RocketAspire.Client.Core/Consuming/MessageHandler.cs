@@ -13,10 +13,9 @@ internal sealed class MessageHandler(
 {
     private readonly ObserverSet _observers = new(options, logger);
     private readonly RetryOutlook _outlook = new(client, options, group);
-    private volatile bool _isStopping;
 
     /// <summary>The consumer stops. A call that fails because of that leaves its messages unfinished, and uses up no retry.</summary>
-    public bool IsStopping { get => _isStopping; set => _isStopping = value; }
+    public volatile bool IsStopping;
 
     /// <summary>The order of the consumer's session, which is created after its handler.</summary>
     public GroupOrder? Order { get; set; }
@@ -33,11 +32,9 @@ internal sealed class MessageHandler(
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null
-            : new DeliveryObservation(group, client.ClientId, messages)
+            : new DeliveryObservation(group, options.Namespace ?? "", client.ClientId, client.AddressOf(messages[0].Queue), messages)
             {
-                Namespace = options.Namespace ?? "",
                 Model = options.MessageModel,
-                BrokerAddress = client.AddressOf(messages[0].Queue),
             };
         var started = seen is null ? 0 : client.Time.GetTimestamp();
         foreach (var observer in observers) observer.BeforeDelivery(seen!);

@@ -10,18 +10,13 @@ internal sealed class Pauses
 {
     private ImmutableHashSet<string> _topics = [];
     private ImmutableHashSet<MessageQueue> _queues = [];
-    private volatile bool _all;
 
-    public bool All
-    {
-        get => _all;
-        set => _all = value;
-    }
+    public volatile bool All;
 
     public bool HasTopics => !Volatile.Read(ref _topics).IsEmpty;
 
     public bool Covers(MessageQueue queue) =>
-        _all
+        All
         || (Volatile.Read(ref _topics) is { IsEmpty: false } topics && topics.Contains(queue.Topic))
         || (Volatile.Read(ref _queues) is { IsEmpty: false } queues && queues.Contains(queue));
 

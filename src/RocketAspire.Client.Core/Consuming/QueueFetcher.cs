@@ -241,12 +241,7 @@ internal sealed class QueueFetcher(
             SubVersion = subscription.SubVersion,
             ExpressionType = subscription.ExpressionType,
         };
-        return new RemotingCommand
-        {
-            Code = RequestCode.PullMessage,
-            ExtFields = header.ToExtFields().For(_name.BrokerName),
-            SerializeType = client.Connection.Options.SerializeType,
-        };
+        return client.Connection.Request(RequestCode.PullMessage, header.ToExtFields().For(_name.BrokerName));
     }
 
     /// <summary>

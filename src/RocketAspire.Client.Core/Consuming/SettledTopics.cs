@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -10,7 +11,7 @@ internal sealed class SettledTopics
 {
     private readonly ConcurrentDictionary<string, bool> _settled = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _changed = new(StringComparer.Ordinal);
-    private TaskCompletionSource _round = CreateRound();
+    private readonly ChangeSignal _round = new();
 
     public void Add(string topic) => _settled[topic] = true;
 
@@ -30,21 +31,19 @@ internal sealed class SettledTopics
         return topics;
     }
 
-    public void EndRound() => Interlocked.Exchange(ref _round, CreateRound()).TrySetResult();
+    public void EndRound() => _round.Raise();
 
     /// <summary>The consumer stops, so that no rebalance follows.</summary>
-    public void Cancel() => Volatile.Read(ref _round).TrySetCanceled();
+    public void Cancel() => _round.Cancel();
 
     /// <summary>Completes when all these topics are settled.</summary>
     public async Task WaitForAsync(Func<IEnumerable<string>> topics, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var round = Volatile.Read(ref _round).Task;
+            var round = _round.Next;
             if (topics().All(topic => _settled.ContainsKey(topic) && !_changed.ContainsKey(topic))) return;
             await round.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
-
-    private static TaskCompletionSource CreateRound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -205,7 +205,7 @@ internal sealed class PopLease
                 var answer = joinsBatch ? await Source.Batches.TrySendAsync(address, _handle.Receipt, timeout).ConfigureAwait(false) : null;
                 answer ??= await _client.Connection.AskAsync(address, Session.Request(code, fields), CancellationToken.None, timeout)
                     .ConfigureAwait(false);
-                if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
+                answer.Demand(address, code);
                 Source.NoteSettlement(Message.Queue, null);
                 return IsExpired ? throw new RocketMQReceiptExpiredException(Message.MessageId) : answer;
             }

@@ -72,7 +72,7 @@ internal sealed class PopSession : GroupSession
     protected override SessionMember Member { get; }
 
     public RemotingCommand Request(int code, ExtFields fields, ReadOnlyMemory<byte> body = default) =>
-        new() { Code = code, ExtFields = fields, Body = body, SerializeType = Client.Connection.Options.SerializeType };
+        Client.Connection.Request(code, fields, body);
 
     protected override async Task WhenAssignedAsync(CancellationToken cancellationToken)
     {

@@ -84,8 +84,7 @@ internal sealed class SlowRetries(PopSession session, ILogger logger)
             .AskAsync(address, session.Request(RequestCode.QueryMessage, query.ToExtFields()), CancellationToken.None)
             .ConfigureAwait(false);
         if (answer.Code == ResponseCode.QueryNotFound) return null;
-        if (answer.Code != ResponseCode.Success)
-            throw new RocketMQResponseException(address, RequestCode.QueryMessage, answer.Code, answer.Remark);
+        answer.Demand(address, RequestCode.QueryMessage);
         return MessageRecordCodec.DecodeAll(answer.Body).Find(record => record.Topic == query.Topic && IsSame(new(record, broker), retry));
     }
 

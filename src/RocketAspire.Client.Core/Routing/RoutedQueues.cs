@@ -7,34 +7,25 @@ namespace RocketAspire.Client.Routing;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/client/src/main/java/org/apache/rocketmq/client/impl/factory/MQClientInstance.java
 /// </remarks>
-internal sealed class RoutedQueues
+internal sealed class RoutedQueues(TopicRouteData route, MessageQueue[] writable, MessageQueue[] keyed, MessageQueue[] readable)
 {
     private int _next = Random.Shared.Next(1 << 20);
 
-    private RoutedQueues(TopicRouteData route, MessageQueue[] writable, MessageQueue[] keyed, MessageQueue[] readable)
-    {
-        Route = route;
-        Writable = writable;
-        Keyed = keyed;
-        Readable = readable;
-        Brokers = [.. writable.Select(static queue => queue.BrokerName).Distinct(StringComparer.Ordinal)];
-    }
-
-    public TopicRouteData Route { get; }
+    public TopicRouteData Route => route;
 
     /// <summary>Queues for producers: those of broker groups with a master.</summary>
-    public MessageQueue[] Writable { get; }
+    public MessageQueue[] Writable { get; } = writable;
 
     /// <summary>
     /// Queues for sharding keys: the writable ones and those of broker groups that temporarily have no master. The number of queues
     /// determines a key's queue, so a failover must not change it.
     /// </summary>
-    public MessageQueue[] Keyed { get; }
+    public MessageQueue[] Keyed => keyed;
 
     /// <summary>The broker groups of the writable queues.</summary>
-    public string[] Brokers { get; }
+    public string[] Brokers { get; } = [.. writable.Select(static queue => queue.BrokerName).Distinct(StringComparer.Ordinal)];
 
-    public MessageQueue[] Readable { get; }
+    public MessageQueue[] Readable => readable;
 
     /// <summary>Returns an increasing number for round-robin selection; never negative.</summary>
     public int NextIndex() => Interlocked.Increment(ref _next) & int.MaxValue;

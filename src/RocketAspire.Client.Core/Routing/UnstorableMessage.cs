@@ -36,14 +36,8 @@ internal static class UnstorableMessage
     private static ValueTask<RemotingCommand> AskAsync(
         RocketMQConnection connection, string address, SendMessageRequestHeader header, CancellationToken cancellationToken)
     {
-        var request = new RemotingCommand
-        {
-            Code = RequestCode.SendMessageV2,
-            ExtFields = (header with { BornTimestamp = connection.Options.Time.GetUtcNow().ToUnixTimeMilliseconds() }).ToExtFieldsV2(),
-            // Apache's 5.x brokers fail without a body.
-            Body = new byte[1],
-            SerializeType = connection.Options.SerializeType,
-        };
-        return connection.AskAsync(address, request, cancellationToken);
+        var fields = (header with { BornTimestamp = connection.Options.Time.GetUtcNow().ToUnixTimeMilliseconds() }).ToExtFieldsV2();
+        // Apache's 5.x brokers fail without a body.
+        return connection.AskAsync(address, connection.Request(RequestCode.SendMessageV2, fields, new byte[1]), cancellationToken);
     }
 }

@@ -153,7 +153,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             kind,
             observers.Count == 0
                 ? null
-                : new SendObservation(group, client.ClientId, kind, message) { Namespace = options.Namespace ?? "" }
+                : new SendObservation(group, options.Namespace ?? "", client.ClientId, kind, message)
         );
         state.Earlier = doubt?.Value;
         foreach (var observer in observers) observer.BeforeSend(state.Observation!);

@@ -38,12 +38,8 @@ internal sealed class MessageRecall(RocketMQClient client, string? ns, string gr
     private async ValueTask<string> AskAsync(
         string address, string topic, string handle, RecallHandle parsed, CancellationToken cancellationToken)
     {
-        var request = new RemotingCommand
-        {
-            Code = RequestCode.RecallMessage,
-            ExtFields = new RecallMessageRequestHeader(topic, handle, group).ToExtFields().For(parsed.BrokerName),
-            SerializeType = client.Connection.Options.SerializeType,
-        };
+        var fields = new RecallMessageRequestHeader(topic, handle, group).ToExtFields().For(parsed.BrokerName);
+        var request = client.Connection.Request(RequestCode.RecallMessage, fields);
         var answer = await client.Connection.DemandAsync(address, request, cancellationToken).ConfigureAwait(false);
         return answer.ExtFields["msgId"] ?? parsed.MessageId;
     }

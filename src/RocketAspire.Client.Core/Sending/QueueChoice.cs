@@ -66,7 +66,7 @@ internal abstract class QueueChoice
 
             return next;
 
-            Rank RankOf(MessageQueue queue) => (Contains(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
+            Rank RankOf(MessageQueue queue) => (HasTried(tried, queue.BrokerName), faults.IsAvailable(queue.BrokerName)) switch
             {
                 (false, true) => Rank.Available,
                 (false, _) when faults.IsOnlySlow(queue.BrokerName) => Rank.OnlySlow,
@@ -101,12 +101,13 @@ internal abstract class QueueChoice
         public override bool IsFree => true;
 
         public override MessageQueue? Pick(RoutedQueues queues, IReadOnlyList<SendAttempt> tried, LatencyFaults faults) =>
-            Contains(tried, brokerName) ? InTurn.Pick(queues, tried, faults)
+            HasTried(tried, brokerName) ? InTurn.Pick(queues, tried, faults)
             : Array.Find(queues.Writable, queue => queue.BrokerName == brokerName) ?? InTurn.Pick(queues, tried, faults);
     }
 
-    private static bool Contains(IReadOnlyList<SendAttempt> tried, string brokerName)
+    public static bool HasTried(IReadOnlyList<SendAttempt> tried, string brokerName)
     {
+        // The usual send has no failed attempt, and a lambda would be allocated for it too.
         for (var i = 0; i < tried.Count; i++)
         {
             if (tried[i].BrokerName == brokerName) return true;

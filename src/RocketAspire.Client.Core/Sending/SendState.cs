@@ -87,16 +87,7 @@ internal sealed class SendState
             _tried.Add(attempt);
     }
 
-    public bool HasTried(string brokerName)
-    {
-        // The usual send has no failed attempt, and a lambda would be allocated for it too.
-        foreach (var attempt in Tried)
-        {
-            if (attempt.BrokerName == brokerName) return true;
-        }
-
-        return false;
-    }
+    public bool HasTried(string brokerName) => QueueChoice.HasTried(Tried, brokerName);
 
     /// <summary>Waits before the next attempt, with a growing delay. False: the remaining time is too short.</summary>
     public async ValueTask<bool> PauseAsync(TimeSpan atLeast, CancellationToken cancellationToken)

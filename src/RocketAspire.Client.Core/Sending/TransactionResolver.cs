@@ -107,18 +107,14 @@ internal sealed class TransactionResolver : IAsyncDisposable
     }
 
     /// <summary>Queues a broker's check. Never waits.</summary>
-    public void EnqueueCheck(TransactionCheck check)
+    public void EnqueueCheck(string brokerAddress, string? brokerName, CheckTransactionStateRequestHeader header, MessageRecord record)
     {
-        var brokerAddress = check.Connection.PeerAddress;
-        var half = new RocketMQReceivedMessage(check.Half, check.BrokerName ?? "", _options.Namespace)
-        {
-            Serializer = _options.Serializer,
-        };
+        var half = new RocketMQReceivedMessage(record, brokerName ?? "", _options.Namespace) { Serializer = _options.Serializer };
         // A checker that finds no data yet would return Rollback and defeat the following commit. The broker repeats the check.
         if (_running.ContainsKey(half.MessageId)) return;
         if (_options.TransactionChecker is null)
             Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, NoChecker);
-        else if (!_checks.TryAdd(new(brokerAddress, check.BrokerName, check.Header, half)))
+        else if (!_checks.TryAdd(new(brokerAddress, brokerName, header, half)))
             Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{WaitingChecks.MostMebibytes} MiB of checks are waiting");
     }
 
@@ -201,12 +197,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
     {
         try
         {
-            var request = new RemotingCommand
-            {
-                Code = RequestCode.EndTransaction,
-                ExtFields = fields,
-                SerializeType = _client.Connection.Options.SerializeType,
-            };
+            var request = _client.Connection.Request(RequestCode.EndTransaction, fields);
             if (state == TransactionState.Unknown)
             {
                 await _client.Connection.TellExactlyAsync(address, request, cancellationToken).ConfigureAwait(false);

@@ -1,13 +1,9 @@
 using System.Threading.Channels;
 using RocketAspire.Protocol.Headers;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Sending;
 
 /// <summary>A broker's check of a transaction, which must be answered on its connection. Brokers before 5.0 send no name.</summary>
-internal sealed record TransactionCheck(
-    RemotingConnection Connection, string? BrokerName, CheckTransactionStateRequestHeader Header, MessageRecord Half);
-
 internal sealed record WaitingCheck(
     string Address, string? BrokerName, CheckTransactionStateRequestHeader Header, RocketMQReceivedMessage Half);
 

@@ -1,21 +1,12 @@
 namespace RocketAspire.Client.Telemetry;
 
-internal sealed class DeliveryObservation(string group, string clientId, IReadOnlyList<RocketMQReceivedMessage> messages)
+/// <param name="Group">The consumer group, including its namespace.</param>
+/// <param name="Namespace">The namespace of topic and group; empty: none.</param>
+/// <param name="Messages">At least one message; all come from one queue.</param>
+internal sealed record DeliveryObservation(
+    string Group, string Namespace, string ClientId, string? BrokerAddress, IReadOnlyList<RocketMQReceivedMessage> Messages)
 {
-    /// <summary>The consumer group, including its namespace.</summary>
-    public string Group { get; } = group;
-
-    /// <summary>The namespace of topic and group; empty: none.</summary>
-    public string Namespace { get; init; } = "";
-
     public MessageModel Model { get; init; }
-
-    public string ClientId { get; } = clientId;
-
-    public string? BrokerAddress { get; init; }
-
-    /// <summary>At least one message; all come from one queue.</summary>
-    public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
 
     /// <summary>Set after the call: the handler's result, or the result that stands for its exception.</summary>
     public ConsumeResult Result { get; set; }

@@ -1,23 +1,11 @@
 namespace RocketAspire.Client.Telemetry;
 
-internal sealed class ReceiveObservation(
-    string group, string clientId, IReadOnlyList<RocketMQReceivedMessage> messages, TimeSpan took)
+/// <param name="Group">The consumer group, including its namespace.</param>
+/// <param name="Namespace">The namespace of topic and group; empty: none.</param>
+/// <param name="Messages">At least one message; all come from one queue.</param>
+internal sealed record ReceiveObservation(
+    string Group, string Namespace, string ClientId, string? BrokerAddress, IReadOnlyList<RocketMQReceivedMessage> Messages, TimeSpan Took)
 {
-    /// <summary>The consumer group, including its namespace.</summary>
-    public string Group { get; } = group;
-
-    /// <summary>The namespace of topic and group; empty: none.</summary>
-    public string Namespace { get; init; } = "";
-
-    public string ClientId { get; } = clientId;
-
-    public string? BrokerAddress { get; init; }
-
-    /// <summary>At least one message; all come from one queue.</summary>
-    public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
-
-    public TimeSpan Took { get; } = took;
-
     /// <summary>The number of messages that the reader has got so far.</summary>
     public int Read { get; set; }
 }

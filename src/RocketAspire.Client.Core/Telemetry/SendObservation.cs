@@ -5,20 +5,10 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Telemetry;
 
 /// <summary>One observed send. <see cref="Items"/> stores the observers' own data.</summary>
-internal sealed class SendObservation(string group, string clientId, SendKind kind, OutgoingMessage message)
+/// <param name="Group">The producer group, including its namespace.</param>
+/// <param name="Namespace">The namespace of topic and group; empty: none.</param>
+internal sealed record SendObservation(string Group, string Namespace, string ClientId, SendKind Kind, OutgoingMessage Message)
 {
-    /// <summary>The producer group, including its namespace.</summary>
-    public string Group { get; } = group;
-
-    /// <summary>The namespace of topic and group; empty: none.</summary>
-    public string Namespace { get; init; } = "";
-
-    public string ClientId { get; } = clientId;
-
-    public SendKind Kind { get; } = kind;
-
-    public OutgoingMessage Message { get; } = message;
-
     /// <summary>The broker of the last attempt as <c>ip:port</c>.</summary>
     public string? BrokerAddress { get; set; }
 

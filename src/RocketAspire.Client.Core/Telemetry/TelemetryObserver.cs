@@ -48,14 +48,8 @@ internal sealed class TelemetryObserver : IClientObserver
         }
 
         if (!_measures) return;
-        var tags = new TagList
-        {
-            { SpanTags.System, "rocketmq" },
-            { SpanTags.Destination, send.Message.Topic },
-            { SpanTags.Operation, "send" },
-            { SpanTags.OperationType, "send" },
-            { "error.type", error },
-        };
+        var tags = TagsOf("send", send.Message.Topic);
+        tags.Add("error.type", error);
         ClientTelemetry.Sent.Add(Math.Max(1, send.Message.Messages.Count), tags);
         ClientTelemetry.SendDuration.Record(send.Took.TotalSeconds, tags);
         if (send.Attempts > 1) ClientTelemetry.Retries.Add(send.Attempts - 1, tags);
@@ -87,15 +81,8 @@ internal sealed class TelemetryObserver : IClientObserver
         }
 
         if (!_measures) return;
-        var tags = new TagList
-        {
-            { SpanTags.System, "rocketmq" },
-            { SpanTags.Destination, delivery.Messages[0].Topic },
-            { SpanTags.Operation, "process" },
-            { SpanTags.OperationType, "process" },
-            { SpanTags.ConsumerGroup, delivery.Group },
-            { "error.type", error },
-        };
+        var tags = TagsOf("process", delivery.Messages[0].Topic, delivery.Group);
+        tags.Add("error.type", error);
         ClientTelemetry.Consumed.Add(delivery.Messages.Count, tags);
         ClientTelemetry.ProcessDuration.Record(delivery.Took.TotalSeconds, tags);
         if (error is not null) ClientTelemetry.Failed.Add(delivery.Messages.Count, tags);
@@ -123,14 +110,20 @@ internal sealed class TelemetryObserver : IClientObserver
         if (_measures && receive.Read > 0) ClientTelemetry.Consumed.Add(receive.Read, TagsOf(receive));
     }
 
-    private static TagList TagsOf(ReceiveObservation receive) => new()
+    private static TagList TagsOf(ReceiveObservation receive) => TagsOf("receive", receive.Messages[0].Topic, receive.Group);
+
+    private static TagList TagsOf(string operation, string topic, string? group = null)
     {
-        { SpanTags.System, "rocketmq" },
-        { SpanTags.Destination, receive.Messages[0].Topic },
-        { SpanTags.Operation, "receive" },
-        { SpanTags.OperationType, "receive" },
-        { SpanTags.ConsumerGroup, receive.Group },
-    };
+        var tags = new TagList
+        {
+            { SpanTags.System, "rocketmq" },
+            { SpanTags.Destination, topic },
+            { SpanTags.Operation, operation },
+            { SpanTags.OperationType, operation },
+        };
+        if (group is not null) tags.Add(SpanTags.ConsumerGroup, group);
+        return tags;
+    }
 
     public static IEnumerable<ActivityLink> LinksTo(IEnumerable<ActivityContext> contexts) =>
         contexts.Where(static context => context != default).Select(static context => new ActivityLink(context));

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
@@ -129,7 +130,7 @@ internal static class DoctorCommand
             var node = new BrokerNode("", host, PropertiesFile.Parse(answer.Body.Span));
             return node with { Name = node.Settings.HasPeers ? $"{brokerName}-{node.PeerName}" : NameOf(brokerName, id) };
         }
-        catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException or RocketMQException)
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             silent.Add(address);
             return new BrokerNode(

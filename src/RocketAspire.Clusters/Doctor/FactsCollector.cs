@@ -45,8 +45,6 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         IsRepaired = OffsetsRepairState.IsApplied(broker.InForce?.Get(OffsetsRepairState.Key)),
     };
 
-    private static bool IsSilence(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException;
-
     private async Task<NameServerFacts> AskAsync(NameServerNode node, CancellationToken cancellationToken)
     {
         try
@@ -57,7 +55,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
                 if (await IsClosedAsync(node, name, cancellationToken).ConfigureAwait(false)) closed.Add(name);
             return new(node.Name, node.Address, null, sees) { Closed = [.. closed] };
         }
-        catch (Exception e) when (IsSilence(e) || e is RocketMQException)
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             return new(node.Name, node.Address, e.Message, null) { IsListening = IsListening(e) };
         }
@@ -81,7 +79,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
                 .ConfigureAwait(false);
             facts = facts with { InForce = PropertiesFile.Parse(answer.Body.Span) };
         }
-        catch (Exception e) when (IsSilence(e))
+        catch (Exception e) when (Failures.IsTransport(e))
         {
             return facts with { Unreachable = e.Message, IsListening = IsListening(e) };
         }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
@@ -21,10 +22,6 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
     /// <summary>Each drill has another name, because Apache's brokers keep the offsets of a deleted topic for a while.</summary>
     public string Name { get; } = OffsetKey.DrillPrefix + Guid.NewGuid().ToString("N")[..8];
 
-    /// <summary>Whether a node or the network has failed a request, and not the drill itself.</summary>
-    public static bool IsClusterFault(Exception e) =>
-        e is RocketMQException or RemotingConnectException or RemotingSendException or RemotingTimeoutException;
-
     /// <summary>Asks once. A failed request is a reason too.</summary>
     public static async Task<string?> ReasonAsync(Func<Task<string?>> whyNot)
     {
@@ -32,7 +29,7 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
         {
             return await whyNot().ConfigureAwait(false);
         }
-        catch (Exception e) when (IsClusterFault(e))
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             return e.Message;
         }

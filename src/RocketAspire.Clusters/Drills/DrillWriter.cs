@@ -1,3 +1,5 @@
+using RocketAspire.Client.Common;
+
 namespace RocketAspire.Clusters.Drills;
 
 /// <param name="SentAt">The timestamp of the attempt that succeeded.</param>
@@ -64,7 +66,7 @@ internal sealed class DrillWriter(DrillQueue queue, TimeProvider time)
 
             lock (_receipts) _receipts.Add(new(number, _master, sentAt, time.GetTimestamp()));
         }
-        catch (Exception e) when (e is OperationCanceledException || DrillQueue.IsClusterFault(e))
+        catch (Exception e) when (e is OperationCanceledException || Failures.IsCluster(e))
         {
             _lastFailure = e is OperationCanceledException ? $"no answer within {SendTimeout.TotalSeconds:0} s" : e.Message;
             _master = null;

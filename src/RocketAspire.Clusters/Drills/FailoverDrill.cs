@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Clusters.Drills;
@@ -63,7 +64,7 @@ internal sealed class FailoverDrill
             {
                 return await step.ConfigureAwait(false);
             }
-            catch (Exception e) when (DrillQueue.IsClusterFault(e))
+            catch (Exception e) when (Failures.IsCluster(e))
             {
                 throw new DrillException(e.Message, e);
             }

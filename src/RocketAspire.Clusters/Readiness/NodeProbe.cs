@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
@@ -31,7 +32,7 @@ internal abstract class NodeProbe(ProbeAccount? account, Func<bool>? hasNetwork)
         {
             return await AskAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+        catch (Exception e) when (Failures.IsTransport(e))
         {
             Forget();
             return new(e.Message, IsReachable: false);
@@ -119,7 +120,7 @@ internal sealed class BrokerProbe(ClusterProbes cluster, BrokerNode node, IBroke
         {
             result = await AskForRoleAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+        catch (Exception e) when (Failures.IsTransport(e))
         {
             // The node has just answered. The name servers may still list the address of a leader that has ended.
             result = Leaderless();

@@ -26,12 +26,12 @@ internal static class ControllerRules
         {
             if (!peers.ToHashSet().SetEquals(NodeView.Peers(Get(node.File, NameServerConf.ControllerDLegerPeers))))
             {
-                yield return Error(node, NameServerConf.ControllerDLegerPeers,
+                yield return NodeFinding.Error(node, NameServerConf.ControllerDLegerPeers,
                     $"{controllers[0].Label} lists other controllers; all need the same list");
             }
             var id = Get(node.File, NameServerConf.ControllerDLegerSelfId);
             if (id.Length > 0 && !ids.TryAdd(id, node))
-                yield return Error(node, NameServerConf.ControllerDLegerSelfId, $"{ids[id].Label} is already {id}");
+                yield return NodeFinding.Error(node, NameServerConf.ControllerDLegerSelfId, $"{ids[id].Label} is already {id}");
         }
 
         var known = peers.Select(static p => string.Create(CultureInfo.InvariantCulture, $"{p.Host}:{p.Port}")).ToList();
@@ -42,7 +42,7 @@ internal static class ControllerRules
             {
                 if (!known.Contains(address.Trim()))
                 {
-                    yield return Error(node, BrokerConf.ControllerAddr,
+                    yield return NodeFinding.Error(node, BrokerConf.ControllerAddr,
                         $"no controller listens at {address.Trim()}; they are {string.Join(';', known)}");
                 }
             }
@@ -53,7 +53,4 @@ internal static class ControllerRules
         NameServerConf.EnableControllerInNamesrv.Parse(file.Get(NameServerConf.EnableControllerInNamesrv.Name));
 
     private static string Get(PropertiesFile file, BrokerConfKey<string> key) => file.Get(key.Name)?.Trim() ?? "";
-
-    private static NodeFinding Error(NodeView node, BrokerConfKey key, string message) =>
-        new(node, key.Name, ConfSeverity.Error, message);
 }

@@ -5,7 +5,10 @@ namespace RocketAspire.Clusters.Topology;
 /// <param name="Node">The node whose setting should change.</param>
 /// <param name="Severity">Whether the node can't start with it.</param>
 /// <param name="Message">In one line, with the other party's name.</param>
-internal sealed record NodeFinding(NodeView Node, string Key, ConfSeverity Severity, string Message);
+internal sealed record NodeFinding(NodeView Node, string Key, ConfSeverity Severity, string Message)
+{
+    public static NodeFinding Error(NodeView node, BrokerConfKey key, string message) => new(node, key.Name, ConfSeverity.Error, message);
+}
 
 /// <summary>The rules that hold between the nodes of a cluster, for generated files and for those written by hand.</summary>
 internal static class NodeRules
@@ -19,14 +22,7 @@ internal static class NodeRules
         {
             if (node.Broker is not { } settings || settings.HasElectedMaster) continue;
             if (settings.Get(BrokerConf.BrokerRole) == BrokerRole.Slave && settings.Get(BrokerConf.BrokerId) < 1)
-            {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.BrokerId.Name,
-                    ConfSeverity.Error,
-                    "a SLAVE needs a number above 0; 0 is its master's"
-                );
-            }
+                yield return NodeFinding.Error(node, BrokerConf.BrokerId, "a SLAVE needs a number above 0; 0 is its master's");
         }
     }
 
@@ -41,12 +37,8 @@ internal static class NodeRules
             var identity = (settings.Get(BrokerConf.BrokerClusterName), settings.Get(BrokerConf.BrokerName), id);
             if (!seen.TryAdd(identity, node))
             {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.BrokerId.Name,
-                    ConfSeverity.Error,
-                    $"{seen[identity].Label} is already brokerId {id} of {identity.Item2}; at the name server one would replace the other"
-                );
+                yield return NodeFinding.Error(node, BrokerConf.BrokerId,
+                    $"{seen[identity].Label} is already brokerId {id} of {identity.Item2}; at the name server one would replace the other");
             }
         }
     }
@@ -78,24 +70,16 @@ internal static class NodeRules
             var root = Comparable(settings.Get(BrokerConf.StorePathRootDir));
             if (!taken.TryAdd((node.Disk, root), node))
             {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.StorePathRootDir.Name,
-                    ConfSeverity.Error,
+                yield return NodeFinding.Error(node, BrokerConf.StorePathRootDir,
                     $"{taken[(node.Disk, root)].Label} has the same store{(root.Length == 0 ? " (neither sets one)" : "")}; two brokers "
-                        + $"in one store destroy it"
-                );
+                    + "in one store destroy it");
                 continue;
             }
             var log = Comparable(settings.Get(BrokerConf.StorePathCommitLog));
             if (log.Length > 0 && !taken.TryAdd((node.Disk, log), node))
             {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.StorePathCommitLog.Name,
-                    ConfSeverity.Error,
-                    $"{taken[(node.Disk, log)].Label} keeps its commit log there too; two brokers in one store destroy it"
-                );
+                yield return NodeFinding.Error(node, BrokerConf.StorePathCommitLog,
+                    $"{taken[(node.Disk, log)].Label} keeps its commit log there too; two brokers in one store destroy it");
             }
         }
     }
@@ -124,25 +108,15 @@ internal static class NodeRules
             if (node.Broker is not { } settings || !settings.HasPeers) continue;
             var group = settings.Get(BrokerConf.DLegerGroup);
             var peers = settings.Get(BrokerConf.DLegerPeers);
-            if (groups.TryAdd(group, node)) { }
-            else if (!Same(peers, groups[group].Broker!.Get(BrokerConf.DLegerPeers)))
+            if (!groups.TryAdd(group, node) && !Same(peers, groups[group].Broker!.Get(BrokerConf.DLegerPeers)))
             {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.DLegerPeers.Name,
-                    ConfSeverity.Error,
-                    $"{groups[group].Label} lists other nodes of {group}; all nodes of a group need the same list"
-                );
+                yield return NodeFinding.Error(node, BrokerConf.DLegerPeers,
+                    $"{groups[group].Label} lists other nodes of {group}; all nodes of a group need the same list");
             }
             var id = settings.Get(BrokerConf.DLegerSelfId);
             if (id.Length > 0 && !ids.TryAdd((group, id), node))
             {
-                yield return new NodeFinding(
-                    node,
-                    BrokerConf.DLegerSelfId.Name,
-                    ConfSeverity.Error,
-                    $"{ids[(group, id)].Label} is already {id} of {group}"
-                );
+                yield return NodeFinding.Error(node, BrokerConf.DLegerSelfId, $"{ids[(group, id)].Label} is already {id} of {group}");
             }
         }
     }

@@ -3,46 +3,26 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Clusters.Topology;
 
 /// <summary>A node as the rules between nodes see it: made from a topology's node or from a file written by hand.</summary>
-internal sealed class NodeView
+internal sealed class NodeView(
+    string label, string address, PropertiesFile file, BrokerSettings? broker, int listenPort, int? leaderPort = null, string? disk = null)
 {
     /// <summary>What <see cref="Ports"/> names as the setting of the port that a group's leader opens.</summary>
     internal const string LeaderAddress = "leader address";
 
-    private readonly int? _leaderPort;
-
-    private NodeView(
-        string label,
-        string address,
-        PropertiesFile file,
-        BrokerSettings? broker,
-        int listenPort,
-        int? leaderPort = null,
-        string? disk = null
-    )
-    {
-        _leaderPort = leaderPort;
-        Disk = disk ?? address;
-        Label = label;
-        Address = address;
-        File = file;
-        Broker = broker;
-        ListenPort = listenPort;
-    }
-
     /// <summary>What messages call it: a node's name or a file's.</summary>
-    public string Label { get; }
+    public string Label { get; } = label;
 
     /// <summary>Nodes with the same one share ports.</summary>
-    public string Address { get; }
+    public string Address { get; } = address;
 
     /// <summary>Nodes with the same one share folders; the address unless each has a disk of its own there.</summary>
-    public string Disk { get; }
+    public string Disk { get; } = disk ?? address;
 
-    public PropertiesFile File { get; }
+    public PropertiesFile File { get; } = file;
 
-    public BrokerSettings? Broker { get; }
+    public BrokerSettings? Broker { get; } = broker;
 
-    public int ListenPort { get; }
+    public int ListenPort { get; } = listenPort;
 
     /// <summary>Each port the node opens, with the setting that it comes from and what it is for.</summary>
     public IReadOnlyList<(string Key, string What, int Port)> Ports => field ??= FindPorts();
@@ -77,7 +57,7 @@ internal sealed class NodeView
             var self = Broker.Get(BrokerConf.DLegerSelfId);
             foreach (var (id, _, port) in Peers(Broker.Get(BrokerConf.DLegerPeers)))
                 if (id == self) ports.Add((BrokerConf.DLegerPeers.Name, "the DLedger port", port));
-            if (_leaderPort is { } leader) ports.Add((LeaderAddress, "the leader's port", leader));
+            if (leaderPort is { } leader) ports.Add((LeaderAddress, "the leader's port", leader));
         }
         else
         {

@@ -57,14 +57,11 @@ internal static class LoginEndpoints
     public static void Map(WebApplication app)
     {
         // Handlers with HttpContext as their only parameter avoid parameter binding, which would load the expression compiler.
-        app.MapPost(SignInPath, static async context =>
-                await (await LoginAsync(context).ConfigureAwait(false)).ExecuteAsync(context).ConfigureAwait(false)
-            )
-            .AllowAnonymous()
-            .DisableAntiforgery();
-        app.MapPost(SignOutPath, static async context =>
-                await (await LogoutAsync(context).ConfigureAwait(false)).ExecuteAsync(context).ConfigureAwait(false)
-            )
+        MapForm(SignInPath, LoginAsync);
+        MapForm(SignOutPath, LogoutAsync);
+
+        void MapForm(string path, Func<HttpContext, Task<IResult>> answer) => app
+            .MapPost(path, async context => await (await answer(context).ConfigureAwait(false)).ExecuteAsync(context).ConfigureAwait(false))
             .AllowAnonymous()
             .DisableAntiforgery();
     }
@@ -82,13 +79,8 @@ internal static class LoginEndpoints
     private static async Task ValidateAsync(CookieValidatePrincipalContext context)
     {
         var services = context.HttpContext.RequestServices;
-        if (
-            CurrentUser.Of(services.GetRequiredService<UserStore>(), services.GetRequiredService<EndedSessions>(), context.Principal)
-            is not null
-        )
-        {
-            return;
-        }
+        var (users, ended) = (services.GetRequiredService<UserStore>(), services.GetRequiredService<EndedSessions>());
+        if (CurrentUser.Of(users, ended, context.Principal) is not null) return;
         context.RejectPrincipal();
         await context.HttpContext.SignOutAsync(Scheme).ConfigureAwait(false);
     }

@@ -1,8 +1,7 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Xml;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
+using RocketAspire.Operations;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Console.Access;
@@ -23,7 +22,7 @@ internal static class SessionKeys
             protection
                 .PersistKeysToFileSystem(folder)
                 // Consoles with other users may share the folder and the browser's cookies. They must not read each other's.
-                .SetApplicationName("RocketAspire.Console " + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(users)).AsSpan(0, 8)));
+                .SetApplicationName("RocketAspire.Console " + ShortHash.Of(users));
         }
         else
         {
@@ -31,17 +30,10 @@ internal static class SessionKeys
         }
 
         // This service reads the keys at the start of the console, and also creates a folder for keys that live in memory.
-        foreach (
-            var unused in services
-                .Where(static service =>
-                    service.ServiceType == typeof(IHostedService)
-                    && service.ImplementationType?.Assembly == typeof(EphemeralDataProtectionProvider).Assembly
-                )
-                .ToList()
-        )
-        {
-            services.Remove(unused);
-        }
+        foreach (var unused in services.Where(IsKeyReader).ToList()) services.Remove(unused);
+
+        static bool IsKeyReader(ServiceDescriptor service) => service.ServiceType == typeof(IHostedService)
+            && service.ImplementationType?.Assembly == typeof(EphemeralDataProtectionProvider).Assembly;
     }
 
     /// <summary>One file that is no XML would fail each login.</summary>

@@ -22,7 +22,7 @@ public sealed record User(string Name, UserRole Role, string Hash)
 }
 
 /// <summary>The users of a file with lines <c>name:role:hash</c>. Empty lines and lines that begin with # are ignored.</summary>
-public sealed class UserList
+public sealed class UserList(Dictionary<string, User> users)
 {
     public const string Form = "write lines of name:admin:HASH or name:reader:HASH; hash-password makes them";
 
@@ -34,15 +34,11 @@ public sealed class UserList
     // Unknown names are checked against this user's hash, so that the response time doesn't reveal which names exist.
     private static readonly Lazy<User> Decoy = new(static () => Create("decoy", UserRole.Reader, Guid.NewGuid().ToString()));
 
-    private readonly Dictionary<string, User> _users;
+    public int Count => users.Count;
 
-    private UserList(Dictionary<string, User> users) => _users = users;
+    public IEnumerable<User> All => users.Values;
 
-    public int Count => _users.Count;
-
-    public IEnumerable<User> All => _users.Values;
-
-    public User? Find(string? name) => name is null ? null : _users.GetValueOrDefault(name);
+    public User? Find(string? name) => name is null ? null : users.GetValueOrDefault(name);
 
     /// <returns>The user, or null when the name or the password is wrong.</returns>
     public User? Check(string name, string password)

@@ -15,7 +15,7 @@ internal static class AlertBodies
     public static HttpRequestMessage Create(AlertTarget target, AlertMessage message, DateTimeOffset now) => target.Kind switch
     {
         AlertTargetKind.DingTalk => DingTalk(target, message, now),
-        AlertTargetKind.WeCom => Post(target.Url, new ChatBody { MsgType = "text", Text = new ChatText(message.Text) }),
+        AlertTargetKind.WeCom => Post(target.Url, new ChatBody("text", new(message.Text))),
         AlertTargetKind.Feishu => Feishu(target, message, now),
         _ => Webhook(target, message),
     };
@@ -53,7 +53,7 @@ internal static class AlertBodies
             url += $"{(url.Contains('?', StringComparison.Ordinal) ? '&' : '?')}timestamp={time}&sign={Uri.EscapeDataString(sign)}";
         }
 
-        return Post(url, new ChatBody { MsgType = "text", Text = new ChatText(message.Text) });
+        return Post(url, new ChatBody("text", new(message.Text)));
     }
 
     /// <summary>
@@ -62,38 +62,28 @@ internal static class AlertBodies
     /// </summary>
     private static HttpRequestMessage Feishu(AlertTarget target, AlertMessage message, DateTimeOffset now)
     {
-        var body = new FeishuBody { Content = new FeishuText(message.Text) };
-        if (!string.IsNullOrEmpty(target.Secret))
-        {
-            body.Timestamp = now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
-            body.Sign = Hmac($"{body.Timestamp}\n{target.Secret}", "");
-        }
+        var time = string.IsNullOrEmpty(target.Secret) ? null : now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        var sign = time is null ? null : Hmac($"{time}\n{target.Secret}", "");
+        var body = new FeishuBody(time, sign, "text", new(message.Text));
 
         return Post(target.Url, JsonSerializer.SerializeToUtf8Bytes(body, AlertBodiesJson.Default.FeishuBody));
     }
 
     private static HttpRequestMessage Webhook(AlertTarget target, AlertMessage message)
     {
-        var body = new WebhookBody
+        var problems = message.Reports.Select(report => new WebhookProblem
         {
-            Title = message.Title,
-            Text = message.Text,
-            Problems =
-            [
-                .. message.Reports.Select(report => new WebhookProblem
-                {
-                    State = report.Until is null ? "started" : "ended",
-                    Cluster = report.Cluster,
-                    Kind = report.Problem.Kind,
-                    Subject = report.Problem.Subject,
-                    Text = report.Problem.Text,
-                    Values = AlertMessage.Values(report.Problem, static text => text),
-                    Since = report.Since,
-                    Until = report.Until,
-                    Url = message.Links.PageOf(report),
-                }),
-            ],
-        };
+            State = report.Until is null ? "started" : "ended",
+            Cluster = report.Cluster,
+            Kind = report.Problem.Kind,
+            Subject = report.Problem.Subject,
+            Text = report.Problem.Text,
+            Values = AlertMessage.Values(report.Problem, static text => text),
+            Since = report.Since,
+            Until = report.Until,
+            Url = message.Links.PageOf(report),
+        });
+        var body = new WebhookBody(message.Title, message.Text, [.. problems]);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(body, AlertBodiesJson.Default.WebhookBody);
         var request = Post(target.Url, bytes);
         if (!string.IsNullOrEmpty(target.Secret))
@@ -119,56 +109,23 @@ internal static class AlertBodies
 internal sealed record ChatText(string Content);
 
 /// <summary>A text message of DingTalk and WeCom.</summary>
-internal sealed record ChatBody
-{
-    [JsonPropertyName("msgtype")]
-    public string MsgType { get; set; } = "";
-
-    public ChatText? Text { get; set; }
-}
+internal sealed record ChatBody([property: JsonPropertyName("msgtype")] string MsgType, ChatText Text);
 
 internal sealed record FeishuText(string Text);
 
-internal sealed record FeishuBody
-{
-    public string? Timestamp { get; set; }
-
-    public string? Sign { get; set; }
-
-    [JsonPropertyName("msg_type")]
-    public string MsgType { get; set; } = "text";
-
-    public FeishuText? Content { get; set; }
-}
+internal sealed record FeishuBody(
+    string? Timestamp, string? Sign, [property: JsonPropertyName("msg_type")] string MsgType, FeishuText Content);
 
 [JsonNumberHandling(JsonNumberHandling.AllowReadingFromString)]
-internal sealed record ChatAnswer
-{
-    [JsonPropertyName("errcode")]
-    public int? ErrCode { get; set; }
+internal sealed record ChatAnswer(
+    [property: JsonPropertyName("errcode")] int? ErrCode,
+    [property: JsonPropertyName("errmsg")] string? ErrMsg,
+    int? Code,
+    string? Msg,
+    [property: JsonPropertyName("StatusCode")] int? StatusCode,
+    [property: JsonPropertyName("StatusMessage")] string? StatusMessage);
 
-    [JsonPropertyName("errmsg")]
-    public string? ErrMsg { get; set; }
-
-    public int? Code { get; set; }
-
-    public string? Msg { get; set; }
-
-    [JsonPropertyName("StatusCode")]
-    public int? StatusCode { get; set; }
-
-    [JsonPropertyName("StatusMessage")]
-    public string? StatusMessage { get; set; }
-}
-
-internal sealed record WebhookBody
-{
-    public string Title { get; set; } = "";
-
-    public string Text { get; set; } = "";
-
-    public IReadOnlyList<WebhookProblem> Problems { get; set; } = [];
-}
+internal sealed record WebhookBody(string Title, string Text, IReadOnlyList<WebhookProblem> Problems);
 
 internal sealed record WebhookProblem
 {

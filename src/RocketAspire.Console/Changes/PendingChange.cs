@@ -59,7 +59,7 @@ public sealed class PendingChange
             Preview = null;
             var change = Change with { Before = now.Before, After = now.After };
             if (now.StartsJob) await now.ApplyAsync().ConfigureAwait(false);
-            else await _actions.ChangeAsync(change, now.ApplyAsync, result => result ?? now.After).ConfigureAwait(false);
+            else await _actions.ChangeAsync(change, now.ApplyAsync).ConfigureAwait(false);
             return true;
         }
         finally

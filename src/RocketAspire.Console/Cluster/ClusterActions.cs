@@ -49,11 +49,11 @@ public sealed class ClusterActions(
         poller.PollNow();
     }
 
-    internal async Task ChangeAsync(Change change, Func<Task> make) => await ChangeAsync(change, async () =>
+    internal Task ChangeAtOnceAsync(Change change, Action make) => ChangeAsync(change, () =>
     {
-        await make().ConfigureAwait(false);
-        return true;
-    }).ConfigureAwait(false);
+        make();
+        return Task.FromResult<string?>(null);
+    });
 
     /// <exception cref="RocketMQException">The console or the user's role allows no changes.</exception>
     public void DemandPermission()
@@ -64,24 +64,25 @@ public sealed class ClusterActions(
 
     /// <summary>Records a change that consisted of many requests.</summary>
     /// <param name="problem">Why it ended early; null after success.</param>
-    public void Record(Change change, string? problem = null) => Add(change, ClusterName, problem);
+    public void Record(Change change, string? problem = null)
+    {
+        audit.Add(user.Name, ClusterName, change, problem, gateway.NameServers);
+        if (problem is null) Log.Changed(logger, user.Name is { } name ? $"{name}: {change}" : change.ToString());
+    }
 
     /// <summary>Makes a change and records it, or throws when changes aren't allowed.</summary>
-    /// <param name="after">Returns the new value when only the result tells it.</param>
-    public async Task<T> ChangeAsync<T>(Change change, Func<Task<T>> make, Func<T, string?>? after = null)
+    /// <param name="make">Returns the new value when only the result tells it, else null.</param>
+    public async Task ChangeAsync(Change change, Func<Task<string?>> make)
     {
         DemandPermission();
-        var cluster = ClusterName;
         try
         {
-            var result = await make().ConfigureAwait(false);
-            if (after is not null) change = change with { After = after(result) };
-            Add(change, cluster, null);
-            return result;
+            var after = await make().ConfigureAwait(false);
+            Record(change with { After = after ?? change.After });
         }
         catch (Exception e) when (ClusterReader.IsClusterFault(e))
         {
-            Add(change, cluster, e.Message);
+            Record(change, e.Message);
             throw;
         }
         finally
@@ -89,11 +90,5 @@ public sealed class ClusterActions(
             // Polls after a failure too, because a part of the change may have succeeded.
             poller.PollNow();
         }
-    }
-
-    private void Add(Change change, string cluster, string? problem)
-    {
-        audit.Add(user.Name, cluster, change, problem, gateway.NameServers);
-        if (problem is null) Log.Changed(logger, user.Name is { } name ? $"{name}: {change}" : change.ToString());
     }
 }

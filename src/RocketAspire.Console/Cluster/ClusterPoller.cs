@@ -91,19 +91,8 @@ public sealed class ClusterPoller(
 
             _first.TrySetResult();
             Changed?.Invoke();
-            await WaitForNextPollAsync(stoppingToken).ConfigureAwait(false);
-        }
-    }
-
-    private async Task WaitForNextPollAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            await _pollRequested.WaitAsync(options.PollInterval, stoppingToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            // The loop in RunAsync ends.
+            Task next = _pollRequested.WaitAsync(options.PollInterval, stoppingToken);
+            await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -3,6 +3,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
+using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -69,16 +70,11 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     private async Task<BrokerGroupState> WithRouteAsync(BrokerGroupState group, CancellationToken cancellationToken)
     {
         if (group.Master is null) return group;
-        try
-        {
-            var route = await gateway.Admin.GetRouteAsync(group.Name, cancellationToken).ConfigureAwait(false);
-            var queues = route?.QueueDatas.FirstOrDefault(queues => queues.BrokerName == group.Name);
-            return group with { IsClosed = queues is not null && (queues.Perm & PermName.Write) == 0 };
-        }
-        catch (Exception e) when (IsClusterFault(e))
-        {
-            return group;
-        }
+        var (route, failure) = await ClusterAnswer.OfAsync(gateway.Admin.GetRouteAsync(group.Name, cancellationToken))
+            .ConfigureAwait(false);
+        if (failure is not null) return group;
+        var queues = route?.QueueDatas.FirstOrDefault(queues => queues.BrokerName == group.Name);
+        return group with { IsClosed = queues is not null && (queues.Perm & PermName.Write) == 0 };
     }
 
     /// <summary>Reads topics, groups, backlog and producers. Parts that fail appear in the gaps; lists keep their last value.</summary>
@@ -91,21 +87,13 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         var next = last;
         if (lists)
         {
-            await TryAsync(
-                    async () =>
-                    {
-                        var topics = await gateway.Admin.Topics.ListAsync(cancellationToken).ConfigureAwait(false);
-                        next = next with { Topics = MarkSystemTopics(topics, next.Groups) };
-                    },
-                    gaps
-                )
-                .ConfigureAwait(false);
-            await TryAsync(
-                    async () =>
-                        next = next with { ConsumerGroups = await gateway.Admin.Groups.ListAsync(cancellationToken).ConfigureAwait(false) },
-                    gaps
-                )
-                .ConfigureAwait(false);
+            var topics = await ClusterAnswer.OfAsync(gateway.Admin.Topics.ListAsync(cancellationToken)).ConfigureAwait(false);
+            if (topics.Failure is null) next = next with { Topics = MarkSystemTopics(topics.Value!, next.Groups) };
+            else gaps.Add(topics.Failure.Message);
+
+            var groups = await ClusterAnswer.OfAsync(gateway.Admin.Groups.ListAsync(cancellationToken)).ConfigureAwait(false);
+            if (groups.Failure is null) next = next with { ConsumerGroups = groups.Value! };
+            else gaps.Add(groups.Failure.Message);
         }
 
         (next, var offsets) = await _progress.ReadAsync(gateway.Context, next, gaps, cancellationToken).ConfigureAwait(false);
@@ -118,15 +106,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     }
 
     /// <summary>Whether the cluster or the network caused an exception, and not a defect of the console.</summary>
-    public static bool IsClusterFault(Exception e) =>
-        e
-            is RocketMQException
-                or RemotingConnectException
-                or RemotingSendException
-                or RemotingTimeoutException
-                or SocketException
-                or FormatException
-                or ObjectDisposedException;
+    public static bool IsClusterFault(Exception e) => FigureReader.IsFailure(e) || e is SocketException;
 
     /// <summary>
     /// Marks the topics that brokers create for themselves. Only their names, which contain the cluster or the broker, identify them.
@@ -135,18 +115,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     {
         var own = groups.SelectMany(static group => Lookup.OwnTopics(group.Cluster, group.Name)).ToHashSet();
         return [.. topics.Select(topic => own.Contains(topic.Name) ? topic with { Kind = TopicKind.System } : topic)];
-    }
-
-    private static async Task TryAsync(Func<Task> read, List<string> gaps)
-    {
-        try
-        {
-            await read().ConfigureAwait(false);
-        }
-        catch (Exception e) when (IsClusterFault(e))
-        {
-            gaps.Add(e.Message);
-        }
     }
 
     private async Task<(NameServerState State, ClusterInfo? Info, Exception? Failure)> ReadNameServerAsync(

@@ -40,16 +40,12 @@ public sealed class ConnectionActions(ConsoleOptions start, SettingsStore settin
             settings.Change(now => Find(now, entry.Name) == opened
                 ? _entries.With(now, entry)
                 : throw new OperationException(Meanwhile, entry.Name));
-            return true;
+            return null;
         });
     }
 
-    public Task RemoveAsync(ClusterSettings entry) =>
-        actions.ChangeAsync(new("Cluster removed", entry.Name, TargetOf(entry).ToString()), () =>
-        {
-            settings.Change(now => _entries.Without(now, entry));
-            return Task.FromResult(true);
-        });
+    public Task RemoveAsync(ClusterSettings entry) => actions.ChangeAtOnceAsync(
+        new("Cluster removed", entry.Name, TargetOf(entry).ToString()), () => settings.Change(now => _entries.Without(now, entry)));
 
     private ClusterSettings? Find(ConsoleSettings now, string name) => _entries.Of(now).FirstOrDefault(one => one.Name == name);
 

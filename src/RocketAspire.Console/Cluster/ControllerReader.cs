@@ -20,7 +20,7 @@ internal sealed class ControllerReader
         if (now.At - _foundAt > FindInterval || now.Masters.Count > _masters)
         {
             _foundAt = now.At;
-            var (found, _) = await TryAsync(() => admin.Controllers.FindAsync(cancellationToken)).ConfigureAwait(false);
+            var (found, _) = await ClusterAnswer.OfAsync(admin.Controllers.FindAsync(cancellationToken)).ConfigureAwait(false);
             // While no broker answers, no setting names the controllers, and their state matters most.
             if (found is { Count: > 0 } || now.Masters.Count > 0) _addresses = found ?? _addresses;
         }
@@ -28,26 +28,14 @@ internal sealed class ControllerReader
         _masters = now.Masters.Count;
         var controllers = await Task.WhenAll(_addresses.Select(async address =>
         {
-            var (status, problem) = await TryAsync(() => admin.Controllers.GetStatusAsync(address, cancellationToken))
+            var (status, failure) = await ClusterAnswer.OfAsync(admin.Controllers.GetStatusAsync(address, cancellationToken))
                 .ConfigureAwait(false);
-            return new ControllerState(address, status?.IsLeader ?? false, problem);
+            return new ControllerState(address, status?.IsLeader ?? false, failure?.Message);
         })).ConfigureAwait(false);
+        var groups = now.Groups.Select(static one => one.Name);
         var (replicas, _) = Array.Find(controllers, static one => one.IsLeader) is { Address: var leader }
-            ? await TryAsync(() => admin.Controllers.GetReplicasAsync(leader, now.Groups.Select(static one => one.Name), cancellationToken))
-                .ConfigureAwait(false)
+            ? await ClusterAnswer.OfAsync(admin.Controllers.GetReplicasAsync(leader, groups, cancellationToken)).ConfigureAwait(false)
             : default;
         return now with { Controllers = controllers, Replicas = replicas ?? new Dictionary<string, GroupReplicas>() };
-    }
-
-    private static async Task<(T? Answer, string? Problem)> TryAsync<T>(Func<Task<T>> ask) where T : class
-    {
-        try
-        {
-            return (await ask().ConfigureAwait(false), null);
-        }
-        catch (Exception e) when (ClusterReader.IsClusterFault(e))
-        {
-            return (null, e.Message);
-        }
     }
 }

@@ -1,6 +1,5 @@
 using System.IO.Compression;
-using System.Security.Cryptography;
-using System.Text;
+using RocketAspire.Operations;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Console.Cluster;
@@ -42,10 +41,7 @@ public sealed class HistoryKeeper(ConsoleOptions options, RateHistory history, T
 
             _key = cluster;
             if (options.DataFolder is not { } folder) return;
-            _path = Path.Combine(
-                folder,
-                Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)).AsSpan(0, 8)) + Extension
-            );
+            _path = Path.Combine(folder, ShortHash.Of(cluster) + Extension);
             Load(_path);
             Prune(folder, _path);
         }
@@ -102,12 +98,11 @@ public sealed class HistoryKeeper(ConsoleOptions options, RateHistory history, T
         {
             using var reader = new BinaryReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
             if (reader.ReadString() != Magic) throw new InvalidDataException("the file holds no history");
-            var read = new RateHistory();
-            read.Read(reader);
+            var read = RateHistory.Read(reader);
             // Reading past the end marker makes the gzip stream verify its checksum.
             if (reader.ReadString() != End || reader.BaseStream.ReadByte() >= 0) throw new InvalidDataException("its end is missing");
             // This replaces the few measurements since the console started.
-            history.TakeFrom(read);
+            history.Replace(read);
         }
         catch (Exception e)
             when (e

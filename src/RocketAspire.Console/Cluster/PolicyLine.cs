@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -10,23 +11,13 @@ public static class PolicyLine
 {
     private const string All = "All";
 
-    private static readonly string[] Actions = [All, "Pub", "Sub", "Create", "Update", "Delete", "Get", "List"];
-    private static readonly string[] Types = ["Cluster", "Namespace", "Topic", "Group"];
-
     /// <summary>Returns null when the line is invalid. The broker validates source addresses.</summary>
     public static PolicyEntryInfo? Parse(string line)
     {
         var equals = line.IndexOf('=');
         if (equals < 0) return null;
         var resource = line[..equals].Trim();
-        var colon = resource.IndexOf(':');
-        if (
-            resource != "*"
-            && (colon < 0 || colon == resource.Length - 1 || !Types.Contains(resource[..colon], StringComparer.OrdinalIgnoreCase))
-        )
-        {
-            return null;
-        }
+        if (!AccountRules.IsResource(resource)) return null;
         var rest = line[(equals + 1)..].Split('@', 2, StringSplitOptions.TrimEntries);
         string[] sources =
             rest.Length == 1 ? [] : rest[1].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -37,7 +28,7 @@ public static class PolicyLine
         List<string> actions =
         [
             .. words
-                .Select(static word => Array.Find(Actions, known => known.Equals(word, StringComparison.OrdinalIgnoreCase)))
+                .Select(static word => AccountRules.ActionNamed(word))
                 .OfType<string>(),
         ];
         return actions.Count == 0 || actions.Count < words.Length

@@ -1,4 +1,4 @@
-using System.Globalization;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -62,17 +62,8 @@ public sealed class PutTimesReader
         var counts = new long[parts.Length];
         for (var i = 0; i < parts.Length; i++)
         {
-            if (
-                !long.TryParse(
-                    parts[i].AsSpan(parts[i].LastIndexOf(':') + 1),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out counts[i]
-                )
-            )
-            {
-                return null;
-            }
+            if (WaitingQueues.Number(parts[i].Split(':')[^1]) is not { } count) return null;
+            counts[i] = count;
         }
         return counts;
     }

@@ -31,7 +31,7 @@ public sealed class RateHistory
     private static readonly TimeSpan InactiveAfter = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, HistorySeries> _series = new(StringComparer.Ordinal);
+    private Dictionary<string, HistorySeries> _series = new(StringComparer.Ordinal);
     private SpareSeries? _spare;
 
     public void Add(string series, DateTimeOffset at, double value)
@@ -89,13 +89,9 @@ public sealed class RateHistory
         lock (_lock) _series.Clear();
     }
 
-    internal void TakeFrom(RateHistory other)
+    internal void Replace(Dictionary<string, HistorySeries> series)
     {
-        lock (_lock)
-        {
-            _series.Clear();
-            foreach (var (name, series) in other._series) _series[name] = series;
-        }
+        lock (_lock) _series = series;
     }
 
     internal void Write(BinaryWriter writer)
@@ -111,7 +107,7 @@ public sealed class RateHistory
         }
     }
 
-    internal void Read(BinaryReader reader)
+    internal static Dictionary<string, HistorySeries> Read(BinaryReader reader)
     {
         var read = new Dictionary<string, HistorySeries>(StringComparer.Ordinal);
         var count = reader.ReadInt32();
@@ -122,11 +118,7 @@ public sealed class RateHistory
             read[name] = HistorySeries.Read(reader);
         }
 
-        lock (_lock)
-        {
-            _series.Clear();
-            foreach (var (name, series) in read) _series[name] = series;
-        }
+        return read;
     }
 
     private bool MakeRoom(string series, DateTimeOffset now, double value)

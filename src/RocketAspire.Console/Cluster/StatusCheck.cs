@@ -15,25 +15,23 @@ public static class StatusCheck
     public static IReadOnlyList<StatusFinding> Of(ClusterSnapshot now)
     {
         var findings = new List<StatusFinding>();
+        const string CheckServer = "check that it runs, that the port is right, and that no firewall or TLS setting blocks the connection";
         foreach (var server in now.NameServers)
         {
-            findings.Add(
-                server.Answers
-                    ? new(true, "name server answers:", server.Address)
-                    : new(
-                        false,
-                        "name server doesn't answer:",
-                        $"{server.Address} ({server.Problem})",
-                        "check that it runs, that the port is right, and that no firewall or TLS setting blocks the connection"
-                    )
-            );
+            if (server.Answers) findings.Add(new(true, "name server answers:", server.Address));
+            else findings.Add(new(false, "name server doesn't answer:", $"{server.Address} ({server.Problem})", CheckServer));
         }
         var answering = now.NameServers.Where(static server => server.Answers).ToList();
         if (answering.Count == 0) return findings;
         findings.AddRange(CompareLists(now, answering));
         if (now.Groups.Count == 0) return [.. findings, WhyEmpty(now)];
 
-        foreach (var group in now.Groups) CheckGroup(group, [.. answering.Select(static server => server.Address)], findings);
+        var nameServers = answering.ConvertAll(static server => server.Address);
+        foreach (var group in now.Groups)
+        {
+            findings.Add(MasterOf(group));
+            foreach (var node in group.Nodes) findings.AddRange([.. OfConnection(node, nameServers), .. OfFigures(group, node)]);
+        }
         foreach (var (name, conflict) in now.GroupConflicts)
         {
             findings.Add(
@@ -118,96 +116,59 @@ public static class StatusCheck
             "",
             "start a broker with namesrvAddr set to these name servers; a running broker registers within half a minute");
 
-    private static void CheckGroup(BrokerGroupState group, IReadOnlyList<string> nameServers, List<StatusFinding> findings)
+    private static IEnumerable<StatusFinding> OfConnection(BrokerState node, IReadOnlyList<string> nameServers)
     {
-        findings.Add(MasterOf(group));
-        foreach (var node in group.Nodes)
+        if (node.Health == BrokerHealth.Silent)
         {
-            if (node.Health == BrokerHealth.Silent)
-            {
-                findings.Add(
-                    new(
-                        false,
-                        "broker is registered, but this console can't reach it:",
-                        $"{node.Address} ({node.Problem})",
-                        WhyUnreachable(node.Address, nameServers)
-                    )
-                );
-            }
-            if (node.Refusal is { } refusal)
-                findings.Add(new(false, "broker refuses this console:", $"{node.Address} ({refusal.Text})", refusal.Advice));
-            if (node is { Health: BrokerHealth.Gone, StillRuns: true })
-            {
-                const string Advice = "check its namesrvAddr, and the network between it and the name servers";
-                findings.Add(new(false, "broker runs, but no name server lists it:", node.Address, Advice));
-            }
-            else if (node.Health == BrokerHealth.Gone)
-            {
-                findings.Add(
-                    new(false, "broker is no longer registered:", node.Address,
-                        "restart it if it still has its store, or else run rocketmq recover; this entry disappears after ten minutes")
-                );
-            }
-            CheckFigures(group, node, findings);
+            var advice = WhyUnreachable(node.Address, nameServers);
+            yield return new(false, "broker is registered, but this console can't reach it:", $"{node.Address} ({node.Problem})", advice);
+        }
+
+        if (node.Refusal is { } refusal)
+            yield return new(false, "broker refuses this console:", $"{node.Address} ({refusal.Text})", refusal.Advice);
+        if (node is { Health: BrokerHealth.Gone, StillRuns: true })
+        {
+            const string Advice = "check its namesrvAddr, and the network between it and the name servers";
+            yield return new(false, "broker runs, but no name server lists it:", node.Address, Advice);
+        }
+        else if (node.Health == BrokerHealth.Gone)
+        {
+            const string Advice =
+                "restart it if it still has its store, or else run rocketmq recover; this entry disappears after ten minutes";
+            yield return new(false, "broker is no longer registered:", node.Address, Advice);
         }
     }
 
-    private static void CheckFigures(BrokerGroupState group, BrokerState node, List<StatusFinding> findings)
+    private static IEnumerable<StatusFinding> OfFigures(BrokerGroupState group, BrokerState node)
     {
         if (node is { Health: BrokerHealth.Up, RuntimeProblem: { } silence })
         {
-            findings.Add(
-                new(
-                    false,
-                    "broker runs, but its rates and disk usage are unknown:",
-                    $"{node.Address} ({silence})",
-                    "check the load of its machine"
-                )
-            );
+            const string Advice = "check the load of its machine";
+            yield return new(false, "broker runs, but its rates and disk usage are unknown:", $"{node.Address} ({silence})", Advice);
         }
+
         if (node.StoreProblem is { } trouble)
         {
-            findings.Add(
-                new(
-                    false,
-                    "broker stores no messages:",
-                    $"{node.Address} ({trouble})",
-                    "free space on that disk or replace it; restart the broker if it doesn't resume by itself"
-                )
-            );
+            const string Advice = "free space on that disk or replace it; restart the broker if it doesn't resume by itself";
+            yield return new(false, "broker stores no messages:", $"{node.Address} ({trouble})", Advice);
         }
         else if (DiskRule.Of(node.Runtime, node.DiskSettings.GetValueOrDefault).State != DiskState.Sound)
         {
-            findings.Add(
-                new(
-                    false,
-                    "disk is nearly full:",
-                    $"{node.Address} {node.DiskUsed:P0}",
-                    "free space, or keep messages for a shorter time (fileReservedTime)"
-                )
-            );
+            const string Advice = "free space, or keep messages for a shorter time (fileReservedTime)";
+            yield return new(false, "disk is nearly full:", $"{node.Address} {node.DiskUsed:P0}", Advice);
         }
+
         if (node.WrongClock is { } clock)
         {
-            findings.Add(
-                new(
-                    false,
-                    "a broker's clock differs from this console's:",
-                    clock,
-                    "searches by time miss messages; synchronize the clocks of all machines (chrony, ntpd)"
-                )
-            );
+            const string Advice = "searches by time miss messages; synchronize the clocks of all machines (chrony, ntpd)";
+            yield return new(false, "a broker's clock differs from this console's:", clock, Advice);
         }
+
         if (node is { WhyBehind: not null, StoreProblem: null } || group.Lag(node) > 16 * 1024 * 1024)
         {
-            findings.Add(
-                new(
-                    false,
-                    node.WhyBehind is null ? "replica is far behind:" : "replica doesn't keep up:",
-                    $"{node.Address} {Text.Format.Bytes(group.Lag(node))}",
-                    "check its disk and network; if the master fails before the replica catches up, messages are lost"
-                )
-            );
+            const string Advice = "check its disk and network; if the master fails before the replica catches up, messages are lost";
+            var text = node.WhyBehind is null ? "replica is far behind:" : "replica doesn't keep up:";
+            yield return new(false, text, $"{node.Address} {Text.Format.Bytes(group.Lag(node))}", Advice);
         }
     }
 

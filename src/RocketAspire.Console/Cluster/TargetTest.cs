@@ -108,22 +108,11 @@ internal sealed class TargetTest(ClusterTarget target, ConsoleCluster? before, I
     /// <summary>A stopped broker doesn't make the target wrong, so one answer is enough. One that refuses does.</summary>
     private static async Task DemandBrokerAsync(RocketMQAdmin admin, IEnumerable<string> brokers)
     {
-        var failures = await Task.WhenAll(brokers.Distinct().Select(AskAsync)).ConfigureAwait(false);
+        var requests = brokers.Distinct().Select(broker => ClusterAnswer.OfAsync(admin.Brokers.GetConfigAsync(broker)));
+        var answers = await Task.WhenAll(requests).ConfigureAwait(false);
+        var failures = Array.ConvertAll(answers, static one => one.Failure);
         if (failures.OfType<RocketMQResponseException>().FirstOrDefault() is { } refusal) throw new TargetTestException(refusal);
         if (failures.Length > 0 && !failures.Contains(null)) throw new TargetTestException(failures[0]!);
-
-        async Task<Exception?> AskAsync(string broker)
-        {
-            try
-            {
-                await admin.Brokers.GetConfigAsync(broker).ConfigureAwait(false);
-                return null;
-            }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e))
-            {
-                return e;
-            }
-        }
     }
 
     private IEnumerable<Broker> Selected(Listing listing) =>

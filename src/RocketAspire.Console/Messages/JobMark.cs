@@ -9,12 +9,8 @@ namespace RocketAspire.Console.Messages;
 /// each further byte counts a message.
 /// </summary>
 /// <remarks>Consoles may share the folder, so a job keeps its file locked. Without its file, a job runs all the same.</remarks>
-internal sealed class JobMark : IDisposable
+internal sealed class JobMark(FileStream file) : IDisposable
 {
-    private readonly FileStream _file;
-
-    private JobMark(FileStream file) => _file = file;
-
     /// <returns>Null when the file can't be written.</returns>
     public static JobMark? TryCreate(string folder, AuditEntry entry, ILogger logger)
     {
@@ -22,9 +18,10 @@ internal sealed class JobMark : IDisposable
         var isWritten = Try(logger, () =>
         {
             Directory.CreateDirectory(folder);
-            mark = new(Open(Path.Combine(folder, $"job-{Guid.NewGuid():N}.txt"), FileMode.CreateNew));
-            mark._file.Write([.. JsonSerializer.SerializeToUtf8Bytes(entry, AuditJson.Readable.AuditEntry), (byte)'\n']);
-            mark._file.Flush(flushToDisk: true);
+            var created = Open(Path.Combine(folder, $"job-{Guid.NewGuid():N}.txt"), FileMode.CreateNew);
+            mark = new(created);
+            created.Write([.. JsonSerializer.SerializeToUtf8Bytes(entry, AuditJson.Readable.AuditEntry), (byte)'\n']);
+            created.Flush(flushToDisk: true);
         });
         if (isWritten) return mark;
         mark?.Dispose();
@@ -47,14 +44,14 @@ internal sealed class JobMark : IDisposable
         }
     }
 
-    public void CountMessage() => Try(logger: null, () => _file.WriteByte((byte)'.'));
+    public void CountMessage() => Try(logger: null, () => file.WriteByte((byte)'.'));
 
     public void Dispose()
     {
         // Another console may open the file between its closing and its deletion.
-        Try(logger: null, () => _file.SetLength(0));
-        _file.Dispose();
-        Try(logger: null, () => File.Delete(_file.Name));
+        Try(logger: null, () => file.SetLength(0));
+        file.Dispose();
+        Try(logger: null, () => File.Delete(file.Name));
     }
 
     private static FileStream Open(string path, FileMode mode) => new(path, mode, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
@@ -75,7 +72,7 @@ internal sealed class JobMark : IDisposable
 
     private AuditEntry? Read()
     {
-        using var reader = new StreamReader(_file, leaveOpen: true);
+        using var reader = new StreamReader(file, leaveOpen: true);
         if (reader.ReadLine() is not { } line) return null;
         var entry = JsonSerializer.Deserialize(line, AuditJson.Readable.AuditEntry);
         if (entry is not { Action: not null, Subject: not null, Cluster: not null }) return null;

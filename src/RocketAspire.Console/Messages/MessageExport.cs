@@ -44,16 +44,29 @@ public static class MessageExport
     /// <param name="to">The output, which the caller completes.</param>
     /// <param name="written">Called after each message.</param>
     /// <param name="cancellationToken">Stops after the current message.</param>
-    public static Task WriteAsync(
+    public static async Task WriteAsync(
         IAsyncEnumerable<MessageRecord> messages,
         ExportFormat format,
         PipeWriter to,
         Action written,
         CancellationToken cancellationToken
-    ) =>
-        format == ExportFormat.Csv
-            ? WriteCsvAsync(messages, to, written, cancellationToken)
-            : WriteJsonAsync(messages, to, written, cancellationToken);
+    )
+    {
+        var isCsv = format == ExportFormat.Csv;
+        Put(to, isCsv ? "\uFEFF" + string.Join(',', Columns) + "\r\n" : "[");
+        var isFirst = true;
+        await foreach (var record in messages.WithCancellation(cancellationToken).ConfigureAwait(false))
+        {
+            if (isCsv) PutCsv(to, record);
+            else PutJson(to, record, isFirst);
+            isFirst = false;
+            await to.FlushAsync(cancellationToken).ConfigureAwait(false);
+            written();
+        }
+
+        if (!isCsv) Put(to, "\n]\n");
+        await to.FlushAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Quotes a cell. An apostrophe precedes values that spreadsheets would run as formulas: those that begin with = + - @, a tab or a
@@ -68,70 +81,42 @@ public static class MessageExport
     public static (string Encoding, string Text) BodyOf(ReadOnlySpan<byte> body) =>
         BodyText.IsText(body) ? ("utf-8", Encoding.UTF8.GetString(body)) : ("base64", Convert.ToBase64String(body));
 
-    private static async Task WriteCsvAsync(
-        IAsyncEnumerable<MessageRecord> messages,
-        PipeWriter to,
-        Action written,
-        CancellationToken cancellationToken
-    )
+    private static void PutCsv(PipeWriter to, MessageRecord record)
     {
-        Put(to, "\uFEFF" + string.Join(',', Columns) + "\r\n");
-        await foreach (var record in messages.WithCancellation(cancellationToken).ConfigureAwait(false))
-        {
-            var message = new DecodedMessage(record);
-            var (encoding, body) = BodyOf(message.Body.Span);
-            var properties = JsonSerializer.Serialize(message.Received.Properties, Relaxed);
-            string[] cells =
-            [
-                message.Id,
-                message.Received.OffsetMessageId,
-                record.Topic,
-                message.OriginalTopic,
-                Number(record.QueueId),
-                Number(record.QueueOffset),
-                MessageJson.Time(message.Received.BornAt),
-                MessageJson.Time(message.Received.StoredAt),
-                record.BornHost.ToString(),
-                record.StoreHost.ToString(),
-                Number(record.ReconsumeTimes),
-                message.Received.Tag ?? "",
-                string.Join(' ', message.Received.Keys),
-                properties,
-                Number(message.Body.Length),
-                encoding,
-                body,
-                Number(record.Flag),
-                message.IsCompressed ? "true" : "false",
-                message.Problem ?? "",
-            ];
-            Put(to, string.Join(',', cells.Select(Cell)) + "\r\n");
-            await to.FlushAsync(cancellationToken).ConfigureAwait(false);
-            written();
-        }
-
-        await to.FlushAsync(cancellationToken).ConfigureAwait(false);
+        var message = new DecodedMessage(record);
+        var (encoding, body) = BodyOf(message.Body.Span);
+        var properties = JsonSerializer.Serialize(message.Received.Properties, Relaxed);
+        string[] cells =
+        [
+            message.Id,
+            message.Received.OffsetMessageId,
+            record.Topic,
+            message.OriginalTopic,
+            Number(record.QueueId),
+            Number(record.QueueOffset),
+            MessageJson.Time(message.Received.BornAt),
+            MessageJson.Time(message.Received.StoredAt),
+            record.BornHost.ToString(),
+            record.StoreHost.ToString(),
+            Number(record.ReconsumeTimes),
+            message.Received.Tag ?? "",
+            string.Join(' ', message.Received.Keys),
+            properties,
+            Number(message.Body.Length),
+            encoding,
+            body,
+            Number(record.Flag),
+            message.IsCompressed ? "true" : "false",
+            message.Problem ?? "",
+        ];
+        Put(to, string.Join(',', cells.Select(Cell)) + "\r\n");
     }
 
-    private static async Task WriteJsonAsync(
-        IAsyncEnumerable<MessageRecord> messages,
-        PipeWriter to,
-        Action written,
-        CancellationToken cancellationToken
-    )
+    private static void PutJson(PipeWriter to, MessageRecord record, bool isFirst)
     {
-        Put(to, "[");
-        var first = true;
-        await foreach (var record in messages.WithCancellation(cancellationToken).ConfigureAwait(false))
-        {
-            Put(to, first ? "\n" : ",\n");
-            first = false;
-            using (var json = new Utf8JsonWriter(to, Options)) MessageJson.Write(json, record, broker: null);
-            await to.FlushAsync(cancellationToken).ConfigureAwait(false);
-            written();
-        }
-
-        Put(to, "\n]\n");
-        await to.FlushAsync(cancellationToken).ConfigureAwait(false);
+        Put(to, isFirst ? "\n" : ",\n");
+        using var json = new Utf8JsonWriter(to, Options);
+        MessageJson.Write(json, record, broker: null);
     }
 
     private static JsonSerializerOptions Relaxed { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

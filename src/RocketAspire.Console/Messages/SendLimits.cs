@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
@@ -21,26 +20,20 @@ public sealed record SendLimits(int MaxBodyBytes, IReadOnlyList<TimeSpan?> Delay
     {
         var route = await gateway.Admin.GetRouteAsync(topic, cancellationToken).ConfigureAwait(false);
         if (route is null) return Default;
-        var settings = await Task.WhenAll(
-                route
-                    .BrokerDatas.Select(static broker => broker.MasterAddress)
-                    .OfType<string>()
-                    .Select(address => gateway.Admin.Brokers.GetConfigAsync(address, cancellationToken))
-            )
+        var masters = route.BrokerDatas.Select(static broker => broker.MasterAddress).OfType<string>();
+        var settings = await Task.WhenAll(masters.Select(address => gateway.Admin.Brokers.GetConfigAsync(address, cancellationToken)))
             .ConfigureAwait(false);
-        var most = settings
-            .Select(static broker =>
-                int.TryParse(broker.GetValueOrDefault("maxMessageSize"), NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-                    ? size
-                    : DefaultMaxBodyBytes
-            )
-            .DefaultIfEmpty(DefaultMaxBodyBytes)
-            .Min();
+        var most = settings.Select(MaxBodyBytesOf).DefaultIfEmpty(DefaultMaxBodyBytes).Min();
         var tables = settings
             .Select(static broker => broker.GetValueOrDefault("messageDelayLevel"))
             .Distinct(StringComparer.Ordinal)
             .ToList();
         return new(most, tables.Count == 1 ? WaitingQueues.Levels(tables[0]) : [], MessageOps.WritableQueues(topic, route));
+
+        static int MaxBodyBytesOf(IReadOnlyDictionary<string, string> broker) =>
+            WaitingQueues.Number(broker.GetValueOrDefault("maxMessageSize")) is <= int.MaxValue and var size
+                ? (int)size
+                : DefaultMaxBodyBytes;
     }
 
     /// <summary>Reads properties from lines of <c>name=value</c>.</summary>

@@ -7,19 +7,15 @@ namespace RocketAspire.Console.Text;
 /// The time zone of the user's browser. All times of pages, forms and notices are in it, because operators reset offsets by them: a time in
 /// another zone skips messages or repeats them.
 /// </summary>
-public sealed class ReaderZone
+public sealed class ReaderZone(TimeZoneInfo zone, string name)
 {
     public const string Cookie = "rocketaspire-zone";
 
     private const string Seconds = "yyyy-MM-dd HH:mm:ss";
     private const string Input = "yyyy-MM-dd'T'HH:mm:ss";
 
-    private readonly TimeZoneInfo _zone;
-
-    private ReaderZone(TimeZoneInfo zone, string name) => (_zone, Name) = (zone, name);
-
     /// <summary>As the browser calls it, such as <c>Asia/Shanghai</c>.</summary>
-    public string Name { get; }
+    public string Name => name;
 
     /// <summary>UTC, for readers whose browser hasn't told its zone yet.</summary>
     public static ReaderZone Utc { get; } = new(TimeZoneInfo.Utc, "UTC");
@@ -44,7 +40,7 @@ public sealed class ReaderZone
         return hasOtherName && TimeZoneInfo.TryFindSystemTimeZoneById(other!, out zone) ? new(zone, name) : null;
     }
 
-    public DateTimeOffset Convert(DateTimeOffset time) => TimeZoneInfo.ConvertTime(time, _zone);
+    public DateTimeOffset Convert(DateTimeOffset time) => TimeZoneInfo.ConvertTime(time, zone);
 
     /// <summary>Formats a time; a dash when there is none.</summary>
     public string Show(DateTimeOffset time) => Show(time, Seconds);
@@ -68,7 +64,7 @@ public sealed class ReaderZone
         // A text that names a zone of its own isn't from such a field.
         if (local.Kind != DateTimeKind.Unspecified) return null;
         // The first day is the beginning of all messages.
-        return local.Year is >= 1969 and < 9000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
+        return local.Year is >= 1969 and < 9000 ? new DateTimeOffset(local, zone.GetUtcOffset(local)) : null;
     }
 
     /// <summary>Brokers may tell any number.</summary>

@@ -142,28 +142,14 @@ internal sealed class ClusterDoctor(IServiceProvider services, bool isAsked)
         var topology = cluster.Topology!;
         if (!cluster.Nodes.Any(static node => node.State.Phase.WasStarted))
         {
-            return
-            [
-                ready,
-                DoctorFinding.Fail(
-                    "start",
-                    "none of its nodes has been started yet",
-                    "see above what the AppHost waits for; the machine may be too busy for it"
-                ),
-            ];
+            const string NextStep = "see above what the AppHost waits for; the machine may be too busy for it";
+            return [ready, DoctorFinding.Fail("start", "none of its nodes has been started yet", NextStep)];
         }
         if (cluster.Nodes.Any(static n => n is RocketMQContainerResource && !LocalNetwork.Has(n.Address)))
         {
-            return
-            [
-                ready,
-                DoctorFinding.Fail(
-                    "network",
-                    "the containers' network is not up: none of them runs",
-                    "look at what the container engine says, and at the nodes' logs"
-                ),
-                .. await engine.ExamineAsync(topology, stopping).ConfigureAwait(false),
-            ];
+            const string NextStep = "look at what the container engine says, and at the nodes' logs";
+            var down = DoctorFinding.Fail("network", "the containers' network is not up: none of them runs", NextStep);
+            return [ready, down, .. await engine.ExamineAsync(topology, stopping).ConfigureAwait(false)];
         }
         var connection = ProbeConnection.To(topology, ProbeAccount.Of(topology, cluster.DataPath)?.Credentials, _time);
         await using (connection.ConfigureAwait(false))

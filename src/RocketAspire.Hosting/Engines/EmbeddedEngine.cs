@@ -132,7 +132,7 @@ internal sealed class EmbeddedEngine : NodeEngine
             // Each gRPC call allocates kilobytes. A larger first GC generation than the nodes have (16 MiB, in hexadecimal) saves a third
             // of the proxy's time.
             .WithEnvironment("DOTNET_GCgen0size", "1000000")
-            .WithEndpoint("grpc", e => ListenAt(e, "http", place.Port, place.Host))
+            .WithEndpoint("grpc", e => e.ListenAt("http", place.Port, place.Host))
             // Only clients speak gRPC: in a browser the address leads to an error.
             .WithUrlForEndpoint("grpc", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithIconName("GlobeArrowForward")

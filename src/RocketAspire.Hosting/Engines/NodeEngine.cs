@@ -156,14 +156,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         foreach (var argument in more) arguments.Add(argument);
     }
 
-    /// <summary>Nodes and proxies tell clients their own addresses, so Aspire must not put a port in front of them.</summary>
-    /// <param name="host">Null keeps the endpoint's.</param>
-    public static void ListenAt(EndpointAnnotation endpoint, string scheme, int? port, string? host = null)
-    {
-        (endpoint.Port, endpoint.TargetPort, endpoint.UriScheme, endpoint.IsProxied) = (port, port, scheme, false);
-        if (host is not null) endpoint.TargetHost = host;
-    }
-
     private static NodeEngine Create(IDistributedApplicationBuilder app, RocketMQSettings settings, string? home, NodeEngine? previous) =>
         settings.Engine switch
         {
@@ -184,7 +176,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         if (node is null) node = _nodes[plan.Name] = new Node(this, name, plan);
         else if (!app.Resources.Contains(node.Builder.Resource)) app.AddResource(node.Builder.Resource);
         node.Plan = plan;
-        node.Builder.WithEndpoint(IRocketMQNode.EndpointName, e => ListenAt(e, "tcp", plan.Port, ListensOnItsAddress ? plan.Host : null));
+        node.Builder.WithEndpoint(IRocketMQNode.EndpointName, e => e.ListenAt("tcp", plan.Port, ListensOnItsAddress ? plan.Host : null));
         if (node.Builder.Resource is RocketMQContainerResource container) container.Identity = plan.Identity;
         if (node.Builder.Resource is RocketMQProcessResource process)
         {

@@ -5,6 +5,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines;
 
@@ -23,7 +24,7 @@ internal static class ProxyRemotingPort
     /// <param name="place">The address of its gRPC port.</param>
     public static EndpointReference Add(IResourceBuilder<ExecutableResource> proxy, ProxyPlace place, int port) =>
         proxy
-            .WithEndpoint(EndpointName, e => NodeEngine.ListenAt(e, "tcp", port, place.Host))
+            .WithEndpoint(EndpointName, e => e.ListenAt("tcp", port, place.Host))
             .WithUrlForEndpoint(EndpointName, static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .GetEndpoint(EndpointName);
 

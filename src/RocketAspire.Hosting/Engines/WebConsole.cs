@@ -65,7 +65,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
 
         cluster.Resource.ConsoleUrl = _console is null ? null : Link;
         if (_console is null) return;
-        app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e => NodeEngine.ListenAt(e, "http", OwnPort, Loopback));
+        app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e => e.ListenAt("http", OwnPort, Loopback));
     }
 
     private int PortBesideDashboard()

@@ -6,6 +6,7 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -85,6 +86,17 @@ internal sealed record NodeCommand(
     /// <summary>
     /// The dashboard opens a table as text. People and programs share Aspire's command line tool, so its JSON has the table in lines.
     /// </summary>
+    /// <summary>Kill, pause and resume, with what they do to a node of this kind.</summary>
+    public static IEnumerable<NodeCommand> OfRun(IRocketMQNode node, Effect kill, Effect pause, Effect resume) =>
+    [
+        new(Kill, "Kill", kill.Description, kill.Run, static shown => shown.IsRunning) { Confirmation = $"Kill {node.Name}?" },
+        new(Pause, "Pause", pause.Description, pause.Run, shown => shown.IsRunning && !node.State.IsPaused)
+        {
+            Confirmation = $"Pause {node.Name}?",
+        },
+        new(Resume, "Resume", resume.Description, resume.Run, shown => shown.IsRunning && node.State.IsPaused),
+    ];
+
     private static CommandResultData DataOf(CommandOutcome outcome, ExecuteCommandContext context)
     {
         var answer = new JsonObject([KeyValuePair.Create<string, JsonNode?>("done", outcome.Done), .. outcome.Details]);
@@ -146,4 +158,6 @@ internal sealed record NodeCommand(
         let problem = argument.Check(arguments.TryGetByName(argument.Input.Name, out var given) ? given.Value : null)
         where problem is not null
         select (argument.Input.Name, problem);
+
+        public sealed record Effect(string Description, Func<ExecuteCommandContext, Task<CommandOutcome>> Run);
 }

@@ -63,22 +63,7 @@ public sealed class NodeFaults
         FaultDirection direction = FaultDirection.Both,
         CancellationToken cancellationToken = default
     ) =>
-        SendAsync(
-            Command(
-                "isolate",
-                ("peer", Known(peer)),
-                (
-                    "direction",
-                    direction switch
-                    {
-                        FaultDirection.In => "in",
-                        FaultDirection.Out => "out",
-                        _ => "both",
-                    }
-                )
-            ),
-            cancellationToken
-        );
+        SendAsync(Command("isolate", ("peer", Known(peer)), ("direction", NameOf(direction))), cancellationToken);
 
     /// <summary>Delays the traffic that the broker sends to a peer.</summary>
     /// <param name="by">The delay, up to 10 minutes. Zero ends the fault.</param>
@@ -197,6 +182,13 @@ public sealed class NodeFaults
         ? peer
         : throw new ArgumentException(
             $"{_node} has no peer '{peer}'; allowed: {string.Join(", ", [.. Peers, NameServers, AllPeers])}", nameof(peer));
+
+    private static string NameOf(FaultDirection direction) => direction switch
+    {
+        FaultDirection.In => "in",
+        FaultDirection.Out => "out",
+        _ => "both",
+    };
 
     private static string? ErrorOf(string answer)
     {

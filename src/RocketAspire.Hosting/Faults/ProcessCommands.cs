@@ -3,7 +3,6 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting.Nodes;
-using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Faults;
@@ -14,23 +13,11 @@ namespace RocketAspire.Hosting.Faults;
 /// </summary>
 internal sealed class ProcessCommands(IRocketMQNode node)
 {
-    public IEnumerable<NodeCommand> All()
-    {
-        const string Kill = "Ends the process at once, as a crash does. Its data stays; Start brings it back.";
-        yield return new(NodeCommand.Kill, "Kill", Kill, KillAsync, static shown => shown.IsRunning)
-        {
-            Confirmation = $"Kill {node.Name}?",
-        };
-
-        const string Pause = "Stops the process where it is; its connections stay open and fall silent.";
-        yield return new(NodeCommand.Pause, "Pause", Pause, PauseAsync, shown => shown.IsRunning && !node.State.IsPaused)
-        {
-            Confirmation = $"Pause {node.Name}?",
-        };
-
-        const string Resume = "Lets a paused process go on.";
-        yield return new(NodeCommand.Resume, "Resume", Resume, ResumeAsync, shown => shown.IsRunning && node.State.IsPaused);
-    }
+    public IEnumerable<NodeCommand> All() => NodeCommand.OfRun(
+        node,
+        kill: new("Ends the process at once, as a crash does. Its data stays; Start brings it back.", KillAsync),
+        pause: new("Stops the process where it is; its connections stay open and fall silent.", PauseAsync),
+        resume: new("Lets a paused process go on.", ResumeAsync));
 
     private static CommandOutcome Outcome(string done, int processId) => new(done, KeyValuePair.Create("processId", (JsonNode?)processId));
 

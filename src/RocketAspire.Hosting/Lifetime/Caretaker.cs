@@ -21,7 +21,7 @@ namespace RocketAspire.Hosting.Lifetime;
 /// monitor, so a kill between the two leaves that program running. Windows has no such shell, and there a killed control plane goes
 /// unnoticed.
 /// </remarks>
-internal sealed class Caretaker : IHostedLifecycleService, IDisposable
+internal sealed class Caretaker : LifecycleService, IDisposable
 {
     private const string Script = "RocketAspire.Hosting.Lifetime.caretaker.sh";
 
@@ -97,18 +97,8 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
     /// <summary>Runs a program when the nodes have ended, after an AppHost that was killed.</summary>
     public void AddCommand(params IEnumerable<string> words) => Tell("command " + string.Join(' ', words.Select(Shell.Quote)));
 
-    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedService.StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <summary>The control plane is stopping the nodes. <c>Run</c> doesn't dispose of an application, so this cleans up.</summary>
-    async Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken)
+    public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         Func<Task>[] cleanups;
         lock (_gate)
@@ -155,7 +145,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         _endsEarly = true;
         lock (_gate)
             foreach (var process in _processes.Values.Where(static p => p.IsRunning)) SystemProcesses.Current.Terminate(process.Id);
-        Task.Run(() => ((IHostedLifecycleService)this).StoppedAsync(CancellationToken.None)).GetAwaiter().GetResult();
+        Task.Run(() => StoppedAsync(CancellationToken.None)).GetAwaiter().GetResult();
     }
 
     /// <summary>Waits for processes that the control plane has told to end: the next AppHost needs their ports and folders.</summary>

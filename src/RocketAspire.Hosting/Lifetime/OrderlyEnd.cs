@@ -20,7 +20,7 @@ internal delegate Task EndNodes(IReadOnlyList<ResourceEvent> nodes, Cancellation
 internal sealed class OrderlyEnd(
     DistributedApplicationModel model, ResourceNotificationService notifications, IOptions<HostOptions> host,
     IHostApplicationLifetime lifetime, IServiceProvider provider)
-    : IHostedLifecycleService
+    : LifecycleService
 {
     /// <summary>
     /// Apache's broker takes 11 to 17 s, and longer when several end at once on a busy machine. When its end is cut short, it reads its
@@ -62,7 +62,7 @@ internal sealed class OrderlyEnd(
         }
     }
 
-    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken)
+    public override Task StartingAsync(CancellationToken cancellationToken)
     {
         _services = ServiceStop.Watch(model, provider);
         lifetime.ApplicationStopping.Register(StopServicesOfUnfinishedStart);
@@ -76,11 +76,7 @@ internal sealed class OrderlyEnd(
         Task.Run(() => services.RunAsync(CancellationToken.None)).GetAwaiter().GetResult();
     }
 
-    Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken)
+    public override Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (_services is null && !model.Resources.Any(static one => one.HasAnnotationOfType<Ending>())) return Task.CompletedTask;
         // A host's StopAsync signals the stop only after this phase, so probes and terminal would report the nodes as lost.
@@ -108,10 +104,6 @@ internal sealed class OrderlyEnd(
             // The control plane ends the nodes that still run.
         }
     }
-
-    Task IHostedService.StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static ResourceCommandAnnotation Precede(
         ResourceCommandAnnotation command,

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Drills;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
@@ -35,7 +35,7 @@ internal sealed class RepairNotice(RocketMQClusterResource cluster, ClusterBuild
         {
             return await BrokerSetup.ReadAsync(connection, broker.Address, token).ConfigureAwait(false);
         }
-        catch (Exception e) when (DrillQueue.IsClusterFault(e))
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             return null;
         }

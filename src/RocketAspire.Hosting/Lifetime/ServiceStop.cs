@@ -11,7 +11,7 @@ namespace RocketAspire.Hosting.Lifetime;
 /// commit would find no broker, and the next start would repeat its messages.
 /// </summary>
 /// <remarks>It follows the relationships of Aspire's model, and leaves persistent resources running.</remarks>
-internal sealed class ServiceStop
+internal sealed class ServiceStop(ResourceCommandService commands, bool hasLeaders)
 {
     /// <summary>What the control plane gives a container. A process gets less.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
@@ -21,10 +21,6 @@ internal sealed class ServiceStop
 
     // By resource id, because each replica has its own state.
     private readonly ConcurrentDictionary<string, bool> _isRunning = new(StringComparer.Ordinal);
-    private readonly ResourceCommandService _commands;
-    private readonly bool _hasLeaders;
-
-    private ServiceStop(ResourceCommandService commands, bool hasLeaders) => (_commands, _hasLeaders) = (commands, hasLeaders);
 
     /// <returns>Null when the application has no such service.</returns>
     public static ServiceStop? Watch(DistributedApplicationModel model, IServiceProvider host)
@@ -68,9 +64,9 @@ internal sealed class ServiceStop
         Task stops = Task.WhenAll(
             from service in _isRunning
             where service.Value
-            select _commands.ExecuteCommandAsync(service.Key, KnownResourceCommands.StopCommand, limit.Token));
+            select commands.ExecuteCommandAsync(service.Key, KnownResourceCommands.StopCommand, limit.Token));
         await stops.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_hasLeaders) await Task.Delay(ReplicationDelay, cancellationToken).ConfigureAwait(false);
+        if (hasLeaders) await Task.Delay(ReplicationDelay, cancellationToken).ConfigureAwait(false);
     }
 
     private static IEnumerable<RocketMQClusterResource> KeptClusters(IResourceCollection resources) =>

@@ -2,9 +2,6 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using RocketAspire.Production.Deploying;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 internal sealed class ClusterDeployment(

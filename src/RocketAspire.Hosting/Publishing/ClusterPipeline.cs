@@ -3,9 +3,6 @@ using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Production.Deploying;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Adds the steps of a cluster to Aspire's pipeline. Aspire's steps return nothing, so it carries their states.</summary>

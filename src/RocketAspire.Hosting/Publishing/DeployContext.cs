@@ -11,9 +11,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Programs;
 
-// Aspire marks its pipeline and container APIs as experimental, so a later version may change them.
-#pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004, ASPIRECONTAINERRUNTIME001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Answers a deployment's questions from Aspire's model, and shows its progress in Aspire's command line tool.</summary>

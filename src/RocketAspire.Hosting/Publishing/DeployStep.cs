@@ -4,9 +4,6 @@ using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Production.Deploying;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>The step <c>deploy-NAME</c>. It gives the services a cluster, before any environment deploys them.</summary>

@@ -4,9 +4,6 @@ using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES002
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>

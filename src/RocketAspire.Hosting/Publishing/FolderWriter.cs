@@ -4,9 +4,6 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Production.Publishing;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Writes the planned files into the cluster's folder, and tells the user what comes next.</summary>

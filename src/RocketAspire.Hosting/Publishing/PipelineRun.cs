@@ -3,9 +3,6 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>How far one run of Aspire's pipeline takes a cluster. Only <see cref="Deploys"/> decides whether it is a deployment.</summary>

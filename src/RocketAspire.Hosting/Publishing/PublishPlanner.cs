@@ -8,9 +8,6 @@ using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Targets.Compose;
 using RocketAspire.Production.Targets.Kubernetes;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES002
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Makes the <see cref="PublishPlan"/> from the AppHost, the output folder and the target. It writes nothing.</summary>

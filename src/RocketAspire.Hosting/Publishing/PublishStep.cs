@@ -4,9 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Publishing.Records;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>The step <c>publish-NAME</c>. It writes a cluster beside the application, or prepares its deployment.</summary>

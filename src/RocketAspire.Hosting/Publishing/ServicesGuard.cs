@@ -3,9 +3,6 @@ using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Production.Targets.Compose;
 
-// Aspire marks its pipeline API as experimental, so a later version may change it.
-#pragma warning disable ASPIREPIPELINES001
-
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Staging must not replace the services of production, wherever its cluster runs.</summary>

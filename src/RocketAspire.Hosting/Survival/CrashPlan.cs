@@ -3,19 +3,16 @@ using Aspire.Hosting.ApplicationModel;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>The moments at which one service has yet to die. One crash can serve a send, an acknowledgement and the downtime.</summary>
-internal sealed class CrashPlan
+internal sealed class CrashPlan(IResource service, IEnumerable<string> topics, IEnumerable<ActiveGroup> groups)
 {
     /// <summary>Work that a handler has put off is rarely done within the first one. A slow machine gets the next.</summary>
     private static readonly TimeSpan[] Tolerances = [TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(200), TimeSpan.MaxValue];
 
-    private readonly Queue<string> _topics;
-    private readonly Queue<ActiveGroup> _groups;
+    private readonly Queue<string> _topics = new(topics);
+    private readonly Queue<ActiveGroup> _groups = new(groups);
     private int _lateTries;
 
-    private CrashPlan(IResource service, IEnumerable<string> topics, IEnumerable<ActiveGroup> groups) =>
-        (Service, _topics, _groups) = (service, new(topics), new(groups));
-
-    public IResource Service { get; }
+    public IResource Service => service;
 
     /// <summary>The topic of the next send to die after; null when none is left.</summary>
     public string? Topic => _topics.TryPeek(out var topic) ? topic : null;

@@ -1,6 +1,5 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Engines;
 
 namespace RocketAspire.Hosting.Workarounds;
 
@@ -19,7 +18,7 @@ internal static class ContainerProcess
     {
         // The container listens directly on this machine's port.
         foreach (var endpoint in container.Annotations.OfType<EndpointAnnotation>())
-            process.WithEndpoint(endpoint.Name, e => NodeEngine.ListenAt(e, endpoint.UriScheme, endpoint.TargetPort));
+            process.WithEndpoint(endpoint.Name, e => e.ListenAt(endpoint.UriScheme, endpoint.TargetPort));
 
         // The node's commands find the container by this name.
         var name = container.Annotations.OfType<ContainerNameAnnotation>().Last();

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.NameServer.Controllers;
@@ -8,17 +9,8 @@ namespace RocketAspire.NameServer.Controllers;
 /// The controller inside a name server. This engine's brokers elect their masters themselves, so it only reports their groups' status and
 /// forwards administrators' requests. It stores nothing.
 /// </summary>
-internal sealed class EmbeddedController : IAsyncDisposable
+internal sealed class EmbeddedController(RemotingServer server, RemotingClient client) : IAsyncDisposable
 {
-    private readonly RemotingServer _server;
-    private readonly RemotingClient _client;
-
-    private EmbeddedController(RemotingServer server, RemotingClient client)
-    {
-        _server = server;
-        _client = client;
-    }
-
     /// <exception cref="RemotingBindException">Its port can't be had.</exception>
     public static async Task<EmbeddedController> StartAsync(
         ControllerOptions options,
@@ -34,7 +26,7 @@ internal sealed class EmbeddedController : IAsyncDisposable
         try
         {
             var logger = loggerFactory.CreateLogger<EmbeddedController>();
-            var table = Table(options, new ControllerPeers(options, client), new ControlledGroups(routes, client));
+            var table = Table(new(options, new ControllerPeers(options, client), new ControlledGroups(routes, client)));
             var dispatcher = new RequestDispatcher(table, logger);
             var server = await RemotingServer
                 .StartAsync([new IPEndPoint(address, options.Self.Port)], dispatcher, remoting, loggerFactory, cancellationToken)
@@ -51,18 +43,18 @@ internal sealed class EmbeddedController : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _server.DisposeAsync().ConfigureAwait(false);
-        await _client.DisposeAsync().ConfigureAwait(false);
+        await server.DisposeAsync().ConfigureAwait(false);
+        await client.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>All that a controller answers. What Apache's brokers ask of theirs isn't among it: they can't be led by this one.</summary>
-    private static IRequestProcessor[] Table(ControllerOptions options, ControllerPeers peers, ControlledGroups groups) =>
+    private static IRequestProcessor[] Table(ControllerRequests requests) =>
         [
-            new ControllerGetMetadataInfoProcessor(options, peers),
-            new ControllerGetSyncStateDataProcessor(groups),
-            new ControllerElectMasterProcessor(groups),
-            new CleanBrokerDataProcessor(groups),
-            new GetControllerConfigProcessor(options),
-            new UpdateControllerConfigProcessor(),
+            Processor.Of(RequestCode.ControllerGetMetadataInfo, requests.GetMetadataAsync),
+            Processor.Of(RequestCode.ControllerGetSyncStateData, requests.GetReplicasAsync),
+            Processor.Of(RequestCode.ControllerElectMaster, requests.ElectMasterAsync),
+            Processor.Of(RequestCode.CleanBrokerData, requests.CleanAsync),
+            Processor.Of(RequestCode.GetControllerConfig, requests.GetConfig),
+            Processor.Of(RequestCode.UpdateControllerConfig, ControllerRequests.UpdateConfig),
         ];
 }

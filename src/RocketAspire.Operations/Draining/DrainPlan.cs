@@ -32,12 +32,10 @@ internal enum DrainObstacle
 /// Apache's brokers rewrite their settings file when the drain turns automatic creation off. Without copies, the drain refuses if a topic
 /// would have no writable queue, or if a remaining broker lacks a consumer group and doesn't create groups by itself.
 /// </remarks>
-internal sealed class DrainPlan
+internal sealed class DrainPlan(OperationContext call, DrainCluster cluster)
 {
     private static readonly string AutoCreate = BrokerConf.AutoCreateTopicEnable.Name;
 
-    private readonly OperationContext _call;
-    private readonly DrainCluster _cluster;
     private readonly List<TopicWrite> _topics = [];
     private readonly List<GroupWrite> _groups = [];
     private readonly List<(string Address, string Topic, string Group, int QueueId)> _starts = [];
@@ -45,13 +43,11 @@ internal sealed class DrainPlan
     private readonly Dictionary<string, BrokerRelease> _releases = [];
     private readonly Dictionary<string, bool> _failsToCopyKinds = [];
 
-    private DrainPlan(OperationContext call, DrainCluster cluster) => (_call, _cluster) = (call, cluster);
-
     /// <summary>Nothing may be applied unless this is empty.</summary>
     public ILookup<DrainObstacle, string> Obstacles => _obstacles.Distinct().ToLookup(static one => one.Item1, static one => one.Item2);
 
     /// <summary>The topics that leave the write routes.</summary>
-    public IEnumerable<TopicConfig> Closed => _cluster.Writable.Where(DrainNode.IsSent);
+    public IEnumerable<TopicConfig> Closed => cluster.Writable.Where(DrainNode.IsSent);
 
     public IEnumerable<string> CopiedTopics => _topics.Select(static one => one.After.TopicName).Distinct();
 
@@ -59,9 +55,9 @@ internal sealed class DrainPlan
 
     /// <summary>The masters that get copies: those of the same cluster, if one remains.</summary>
     private IReadOnlyList<DrainNode> Heirs =>
-        _cluster.Remaining.Where(one => one.Broker.Cluster == _cluster.Source.Broker.Cluster).ToList() is [_, ..] ofCluster
+        cluster.Remaining.Where(one => one.Broker.Cluster == cluster.Source.Broker.Cluster).ToList() is [_, ..] ofCluster
             ? ofCluster
-            : _cluster.Remaining;
+            : cluster.Remaining;
 
     /// <param name="copies">The remaining groups get the topics and consumer groups that they lack.</param>
     public static async Task<DrainPlan> MakeAsync(OperationContext call, DrainCluster cluster, bool copies)
@@ -106,9 +102,9 @@ internal sealed class DrainPlan
     public async Task ApplyAsync()
     {
         if (_obstacles.Count > 0) throw new InvalidOperationException("a plan with obstacles can't be applied");
-        var source = _cluster.Source;
-        await GroupOps.WriteAsync(_call, "the consumer groups were not copied to all brokers", _groups).ConfigureAwait(false);
-        await TopicOps.WriteAsync(_call, "the topics were not copied to all brokers", _topics).ConfigureAwait(false);
+        var source = cluster.Source;
+        await GroupOps.WriteAsync(call, "the consumer groups were not copied to all brokers", _groups).ConfigureAwait(false);
+        await TopicOps.WriteAsync(call, "the topics were not copied to all brokers", _topics).ConfigureAwait(false);
         await SetStartsAsync().ConfigureAwait(false);
         await CopyModesAsync().ConfigureAwait(false);
 
@@ -116,12 +112,12 @@ internal sealed class DrainPlan
         var mark = before ?? new() { TopicName = DrainMark.Topic, ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.Read };
         if (source.Has(AutoCreate)) mark = mark with { TopicSysFlag = DrainMark.Flag };
         var failure = $"{source.Name} was not taken out of all write routes";
-        if (mark != before) await TopicOps.WriteAsync(_call, failure, [new(source.Broker, before, mark)]).ConfigureAwait(false);
+        if (mark != before) await TopicOps.WriteAsync(call, failure, [new(source.Broker, before, mark)]).ConfigureAwait(false);
         // No request changes the template of new topics, so its route keeps this group. Producers go on to another one when it refuses.
         if ((mark.TopicSysFlag & DrainMark.Flag) != 0)
-            await SetAutoCreateAsync(_call, _cluster.Copies.Append(source.Broker), "false").ConfigureAwait(false);
-        await TopicOps.WriteAsync(_call, failure,
-            [.. _cluster.Writable.Select(one => new TopicWrite(source.Broker, one, DrainMark.Close(one) with { Attributes = null }))])
+            await SetAutoCreateAsync(call, cluster.Copies.Append(source.Broker), "false").ConfigureAwait(false);
+        await TopicOps.WriteAsync(call, failure,
+            [.. cluster.Writable.Select(one => new TopicWrite(source.Broker, one, DrainMark.Close(one) with { Attributes = null }))])
             .ConfigureAwait(false);
     }
 
@@ -150,13 +146,13 @@ internal sealed class DrainPlan
         foreach (var nameServer in call.Connection.NameServers)
             await DeleteAsync(nameServer, RequestCode.DeleteTopicInNamesrv).ConfigureAwait(false);
 
-        Task DeleteAsync(string address, int code) => call.Connection.DemandAsync(
-            address, RemotingCommand.CreateRequest(code, new TopicRequestHeader(DrainMark.Topic).ToExtFields()), call.Token).AsTask();
+        Task DeleteAsync(string address, int code) =>
+            call.Admin.Calls.DemandAsync(address, code, new TopicRequestHeader(DrainMark.Topic).ToExtFields(), call.Token);
     }
 
     private async Task AddTopicsAsync(bool copies)
     {
-        var (source, stranded) = (_cluster.Source, _cluster.Stranded.ToList());
+        var (source, stranded) = (cluster.Source, cluster.Stranded.ToList());
         foreach (var topic in stranded)
         {
             var lacking = Heirs.Where(one => !one.Tables.Topics.ContainsKey(topic.TopicName)).ToList();
@@ -165,12 +161,12 @@ internal sealed class DrainPlan
             foreach (var node in copies ? lacking : []) _topics.Add(await CopyAsync(topic, node).ConfigureAwait(false));
         }
 
-        foreach (var (topic, _, route) in await DrainCluster.RoutesAsync(_call, Closed).ConfigureAwait(false))
+        foreach (var (topic, _, route) in await DrainCluster.RoutesAsync(call, Closed).ConfigureAwait(false))
         {
             var writers = DrainCluster.WritersOf(route).ToList();
             if (!string.IsNullOrEmpty(route.OrderTopicConf) && writers.Contains(source.Name))
                 _obstacles.Add((DrainObstacle.OrderedRoutes, topic));
-            else if (!stranded.Exists(one => one.TopicName == topic) && !_cluster.Remaining.Any(one => writers.Contains(one.Name)))
+            else if (!stranded.Exists(one => one.TopicName == topic) && !cluster.Remaining.Any(one => writers.Contains(one.Name)))
                 _obstacles.Add((DrainObstacle.ClosedTopics, topic));
         }
     }
@@ -179,24 +175,24 @@ internal sealed class DrainPlan
     {
         if (topic.Attributes is not null && await FailsToCopyKindsAsync(node).ConfigureAwait(false))
         {
-            _call.Note($"the slaves of {node.Name} can't copy kinds and attributes, so topic {topic.TopicName} lacks them there");
+            call.Note($"the slaves of {node.Name} can't copy kinds and attributes, so topic {topic.TopicName} lacks them there");
             topic = topic with { Attributes = null };
         }
 
-        return TopicWrite.Of(_call, await ReleaseAsync(node.Broker).ConfigureAwait(false), null, topic);
+        return TopicWrite.Of(call, await ReleaseAsync(node.Broker).ConfigureAwait(false), null, topic);
     }
 
     private async Task<BrokerRelease> ReleaseAsync(BrokerEndpoint master)
     {
         if (_releases.TryGetValue(master.Address, out var known)) return known;
-        return _releases[master.Address] = await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false);
+        return _releases[master.Address] = await BrokerRelease.OfAsync(call, master).ConfigureAwait(false);
     }
 
     private async Task<bool> FailsToCopyKindsAsync(DrainNode node)
     {
         if (_failsToCopyKinds.TryGetValue(node.Name, out var known)) return known;
-        var setup = await BrokerSetup.ReadAsync(_call.Connection, node.Broker.Address, _call.Token).ConfigureAwait(false);
-        var brokers = await _call.Admin.Brokers.ListAsync(_call.Token).ConfigureAwait(false);
+        var setup = await BrokerSetup.ReadAsync(call.Connection, node.Broker.Address, call.Token).ConfigureAwait(false);
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
         var hasCopies = node.Has(BrokerConf.EnableDLegerCommitLog.Name) || brokers.Count(one => one.BrokerName == node.Name) > 1;
         return _failsToCopyKinds[node.Name] = hasCopies && !setup.IsEngine && setup.Release?.FailsToCopyKinds == true;
     }
@@ -213,7 +209,7 @@ internal sealed class DrainPlan
 
     private async Task AddGroupsAsync(DrainNode node, bool copies)
     {
-        var source = _cluster.Source;
+        var source = cluster.Source;
         foreach (var name in source.SentTopics.Select(static one => one.TopicName))
         {
             var topic = node.Tables.Topics.GetValueOrDefault(name)
@@ -235,7 +231,7 @@ internal sealed class DrainPlan
     /// <summary>A read-only topic and a consumer group without offsets hinder no drain, but their settings would be lost.</summary>
     private async Task AddIdleAsync()
     {
-        var (source, remaining) = (_cluster.Source, _cluster.Remaining);
+        var (source, remaining) = (cluster.Source, cluster.Remaining);
         var topics = source.SentTopics.Where(topic => !DrainMark.IsWritable(DrainMark.Open(topic))
             && !remaining.Any(one => one.Tables.Topics.ContainsKey(topic.TopicName))).ToList();
         var groups = source.Tables.Groups.Values.Where(group => DrainNode.IsOfApplications(group.GroupName)
@@ -251,29 +247,29 @@ internal sealed class DrainPlan
     }
 
     /// <summary>A consumer without an offset may begin at the end of a queue, and skip what producers have sent there meanwhile.</summary>
-    private Task SetStartsAsync() => _call.ChangeEachAsync(_starts.GroupBy(static one => (one.Address, one.Topic)), async same =>
+    private Task SetStartsAsync() => call.ChangeEachAsync(_starts.GroupBy(static one => (one.Address, one.Topic)), async same =>
     {
         var (address, topic) = same.Key;
         var count = same.Max(static one => one.QueueId) + 1;
-        var queues = await new BrokerReader(_call, address).QueuesAsync(topic, count).ConfigureAwait(false);
+        var queues = await new BrokerReader(call, address).QueuesAsync(topic, count).ConfigureAwait(false);
         foreach (var (_, _, group, id) in same)
-            await _call.Admin.Groups.SetOffsetAsync(address, topic, id, group, queues[id].First, _call.Token).ConfigureAwait(false);
+            await call.Admin.Groups.SetOffsetAsync(address, topic, id, group, queues[id].First, call.Token).ConfigureAwait(false);
     });
 
     /// <summary>A consumer asks any broker of its topic whether it pops.</summary>
     private async Task CopyModesAsync()
     {
-        var source = _cluster.Source.Broker;
+        var source = cluster.Source.Broker;
         if (!Closed.Any() || !(await ReleaseAsync(source).ConfigureAwait(false)).Is50) return;
-        var modes = await MasterTables.ModesAsync(_call, source.Address).ConfigureAwait(false);
-        foreach (var node in modes.Count == 0 ? [] : _cluster.Remaining)
+        var modes = await MasterTables.ModesAsync(call, source.Address).ConfigureAwait(false);
+        foreach (var node in modes.Count == 0 ? [] : cluster.Remaining)
         {
             if (!(await ReleaseAsync(node.Broker).ConfigureAwait(false)).Is50) continue;
-            var own = await MasterTables.ModesAsync(_call, node.Broker.Address).ConfigureAwait(false);
-            var tables = await MasterTables.ReadAsync(_call, node.Broker.Address).ConfigureAwait(false);
+            var own = await MasterTables.ModesAsync(call, node.Broker.Address).ConfigureAwait(false);
+            var tables = await MasterTables.ReadAsync(call, node.Broker.Address).ConfigureAwait(false);
             var lacking = modes.ExceptBy(own.Select(Key), Key)
                 .Where(one => tables.Topics.ContainsKey(one.Topic) && tables.Groups.ContainsKey(one.ConsumerGroup));
-            await _call.ChangeEachAsync(lacking, mode => _call.Admin.Groups.SetRequestModeAsync(node.Broker.Address, mode, _call.Token))
+            await call.ChangeEachAsync(lacking, mode => call.Admin.Groups.SetRequestModeAsync(node.Broker.Address, mode, call.Token))
                 .ConfigureAwait(false);
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Operations.Lag;
@@ -138,7 +139,5 @@ internal sealed class FigureReader(OperationContext call, IEnumerable<BrokerEndp
         }
     }
 
-    private static bool IsSilence(Exception e) =>
-        e is RemotingConnectException or RemotingSendException or RemotingTimeoutException
-        || (e.InnerException is { } cause && IsSilence(cause));
+    private static bool IsSilence(Exception e) => Failures.IsTransport(e) || (e.InnerException is { } cause && IsSilence(cause));
 }

@@ -19,14 +19,11 @@ internal static class Figures
         {
             { TotalMilliseconds: < 1000 } => span.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture) + " ms",
             { TotalSeconds: < 60 } => span.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture) + " s",
-            { TotalMinutes: < 60 } => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(int)span.TotalMinutes} min{(span.Seconds > 0 ? $" {span.Seconds} s" : "")}"
-            ),
-            { TotalHours: < 24 } => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(int)span.TotalHours} h{(span.Minutes > 0 ? $" {span.Minutes} min" : "")}"
-            ),
-            _ => string.Create(CultureInfo.InvariantCulture, $"{(int)span.TotalDays} d{(span.Hours > 0 ? $" {span.Hours} h" : "")}"),
+            { TotalMinutes: < 60 } => TwoUnits((int)span.TotalMinutes, "min", span.Seconds, "s"),
+            { TotalHours: < 24 } => TwoUnits((int)span.TotalHours, "h", span.Minutes, "min"),
+            _ => TwoUnits((int)span.TotalDays, "d", span.Hours, "h"),
         };
+
+    private static string TwoUnits(int large, string largeUnit, int small, string smallUnit) =>
+        string.Create(CultureInfo.InvariantCulture, $"{large} {largeUnit}{(small > 0 ? $" {small} {smallUnit}" : "")}");
 }

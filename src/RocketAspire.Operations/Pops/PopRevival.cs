@@ -80,9 +80,7 @@ internal sealed class PopRevival(OperationContext call, string group)
                 new PopReceipt(record.QueueOffset, now - 60_000, InvisibleMs, 0, 0, master.BrokerName, record.QueueId, record.QueueOffset)
                 .ToString(),
         };
-        await call.Connection
-            .DemandAsync(master.Address, RemotingCommand.CreateRequest(RequestCode.ChangeMessageInvisibletime, header.ToExtFields()),
-            call.Token)
+        await call.Admin.Calls.DemandAsync(master.Address, RequestCode.ChangeMessageInvisibletime, header.ToExtFields(), call.Token)
             .ConfigureAwait(false);
         _open.Add((master, original.Message.Id));
     }

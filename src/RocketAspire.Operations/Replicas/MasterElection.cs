@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
@@ -128,11 +129,11 @@ internal sealed class MasterElection(OperationContext call, string controller, s
             await RaiseFenceAsync(master).ConfigureAwait(false);
             if (_fence is not null && group.InSync.Contains(next)) await AwaitCopyAsync(master).ConfigureAwait(false);
         }
-        catch (Exception e) when (TemporarySetting.IsSilence(e) ? StopsOldMaster : e is RocketMQException && _needsFence)
+        catch (Exception e) when (Failures.IsTransport(e) ? StopsOldMaster : e is RocketMQException && _needsFence)
         {
             throw new OperationException(Refusals.UnsafeElection, next.BrokerName, e.Message);
         }
-        catch (Exception e) when (TemporarySetting.IsSilence(e) || e is RocketMQException)
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             call.Note($"the election may lose the last messages that {master} acknowledges: {e.Message}");
         }
@@ -188,7 +189,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         {
             await call.Admin.Controllers.ElectMasterAsync(controller, cluster, next.BrokerName, next.BrokerId, token).ConfigureAwait(false);
         }
-        catch (Exception e) when (_fence is not null && TemporarySetting.IsSilence(e))
+        catch (Exception e) when (_fence is not null && Failures.IsTransport(e))
         {
             var notDemoted = await WhyNotDemotedAsync().ConfigureAwait(false);
             if (notDemoted is not null) throw;

@@ -1,4 +1,4 @@
-using RocketAspire.Client;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Operations.Replicas;
 
@@ -64,7 +64,7 @@ internal sealed class RetryPauses(OperationContext call)
             await pause.ApplyAsync(call).ConfigureAwait(false);
             return SendFence.IsMaster(setup.Settings);
         }
-        catch (Exception e) when (TemporarySetting.IsSilence(e) || e is RocketMQException)
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             call.Note($"{address} may drop the retries of popped messages that become due meanwhile: {e.Message}");
             return false;

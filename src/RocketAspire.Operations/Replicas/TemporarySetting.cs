@@ -1,5 +1,5 @@
 using System.Globalization;
-using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Operations.Replicas;
@@ -24,9 +24,6 @@ internal abstract class TemporarySetting(string address, string key, long origin
 
     public string RestoreCommand => $"rocketmq broker set {address} {Shell.Word(Original)}";
 
-    public static bool IsSilence(Exception failure) =>
-        failure is RemotingConnectException or RemotingSendException or RemotingTimeoutException;
-
     public Task ApplyAsync(OperationContext call) => WriteAsync(call, temporary);
 
     /// <returns>Null when the broker has its own value again; otherwise a warning with the next step.</returns>
@@ -39,7 +36,7 @@ internal abstract class TemporarySetting(string address, string key, long origin
                 await WriteAsync(call, original).ConfigureAwait(false);
                 return null;
             }
-            catch (Exception e) when (IsSilence(e) || e is RocketMQException)
+            catch (Exception e) when (Failures.IsCluster(e))
             {
                 if (attempt == RestoreAttempts) return $"{address} probably {Effect} ({e.Message}); run {RestoreCommand}";
             }
@@ -67,7 +64,7 @@ internal abstract class TemporarySetting(string address, string key, long origin
         {
             return await condition().ConfigureAwait(false);
         }
-        catch (Exception e) when (IsSilence(e) || e is RocketMQException)
+        catch (Exception e) when (Failures.IsCluster(e))
         {
             return false;
         }

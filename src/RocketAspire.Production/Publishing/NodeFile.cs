@@ -89,30 +89,14 @@ internal sealed record NodeFile(
                     : new NodePort(p.Port, "controllers, brokers and admin tools", PeersOnly: true)),
         ];
 
-    private static List<NodePort> PortsOf(BrokerNode node)
+    private static List<NodePort> PortsOf(BrokerNode node) =>
+        [.. NodeView.OfBroker(node.Name, node.Host, node.Conf).Ports.Select(p => Describe(node, p.Key, p.What, p.Port))];
+
+    private static NodePort Describe(BrokerNode node, string key, string what, int port)
     {
-        var ports = new List<NodePort>();
-        foreach (var (key, what, port) in NodeView.OfBroker(node.Name, node.Host, node.Conf).Ports)
-        {
-            if (port == node.ListenPort)
-            {
-                ports.Add(new NodePort(port, "clients, other brokers and admin tools", PeersOnly: false));
-            }
-            else if (port == node.ListenPort - 2)
-            {
-                ports.Add(new NodePort(port, "clients that use the VIP channel (listenPort - 2)", PeersOnly: false));
-            }
-            else
-            {
-                ports.Add(
-                    new NodePort(
-                        port,
-                        key == BrokerConf.DLegerPeers.Name ? "DLedger, between the group's nodes" : $"replication, {what}",
-                        PeersOnly: true
-                    )
-                );
-            }
-        }
-        return ports;
+        if (port == node.ListenPort) return new(port, "clients, other brokers and admin tools", PeersOnly: false);
+        if (port == node.ListenPort - 2) return new(port, "clients that use the VIP channel (listenPort - 2)", PeersOnly: false);
+        var use = key == BrokerConf.DLegerPeers.Name ? "DLedger, between the group's nodes" : $"replication, {what}";
+        return new(port, use, PeersOnly: true);
     }
 }

@@ -30,8 +30,7 @@ public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IRead
 {
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("globalWhiteAddrs", GlobalWhiteAddresses);
         json.StartArray("plainAccessConfigs");
         foreach (var account in Accounts)
@@ -48,8 +47,7 @@ public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IRead
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static AclConfig Decode(ReadOnlySpan<byte> body)

@@ -79,13 +79,7 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
     internal static AclInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     /// <summary>An empty body is an empty list.</summary>
-    internal static List<AclInfo> DecodeList(ReadOnlySpan<byte> body)
-    {
-        var acls = new List<AclInfo>();
-        if (body.IsEmpty) return acls;
-        foreach (var item in FastJson.Parse(body).Items) acls.Add(Read(item));
-        return acls;
-    }
+    internal static List<AclInfo> DecodeList(ReadOnlySpan<byte> body) => body.IsEmpty ? [] : FastJson.Parse(body).AsList(Read);
 
     internal static AclInfo Read(FastJsonElement acl)
     {

@@ -30,8 +30,7 @@ internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> A
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("acks");
         foreach (var ack in Acks)
         {
@@ -50,8 +49,7 @@ internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> A
 
         json.EndArray();
         json.Property("brokerName", BrokerName);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static BatchAckBody Decode(ReadOnlySpan<byte> body)

@@ -16,8 +16,7 @@ public sealed record BrokerEpochs(string ClusterName, string BrokerName, long Br
 {
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("brokerId", BrokerId);
         json.Property("brokerName", BrokerName);
         json.Property("clusterName", ClusterName);
@@ -34,8 +33,7 @@ public sealed record BrokerEpochs(string ClusterName, string BrokerName, long Br
 
         json.EndArray();
         json.Property("maxOffset", MaxOffset);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static BrokerEpochs Decode(ReadOnlySpan<byte> body)

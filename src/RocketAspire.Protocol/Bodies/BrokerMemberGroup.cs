@@ -9,16 +9,14 @@ internal sealed record BrokerMemberGroup(string Cluster, string BrokerName, Sort
     /// <summary>In the envelope in which 901 carries it.</summary>
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("brokerMemberGroup");
         json.Key("brokerAddrs");
         WriteAddresses(json, BrokerAddrs);
         json.Property("brokerName", BrokerName);
         json.Property("cluster", Cluster);
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static BrokerMemberGroup Decode(ReadOnlySpan<byte> body)

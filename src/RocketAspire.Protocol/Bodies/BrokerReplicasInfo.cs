@@ -12,8 +12,7 @@ internal sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartObject("replicasInfoTable");
         foreach (var (name, group) in Groups)
         {
@@ -22,8 +21,7 @@ internal sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static BrokerReplicasInfo Decode(ReadOnlySpan<byte> body)

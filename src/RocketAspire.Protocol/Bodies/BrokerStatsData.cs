@@ -14,13 +14,11 @@ public sealed record BrokerStatsData(BrokerStatsItem Minute, BrokerStatsItem Hou
 {
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         Write(json, "statsDay", Day);
         Write(json, "statsHour", Hour);
         Write(json, "statsMinute", Minute);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static BrokerStatsData Decode(ReadOnlySpan<byte> body)

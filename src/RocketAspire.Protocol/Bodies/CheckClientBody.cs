@@ -5,8 +5,7 @@ internal sealed record CheckClientBody(string ClientId, string Group, Subscripti
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("clientId", ClientId);
         json.Property("group", Group);
         if (Subscription is not null)
@@ -15,8 +14,7 @@ internal sealed record CheckClientBody(string ClientId, string Group, Subscripti
             Subscription.Write(json);
         }
 
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static CheckClientBody Decode(ReadOnlySpan<byte> body)

@@ -32,12 +32,7 @@ public sealed record ClientConnection(string ClientId, string ClientAddr, string
         json.EndArray();
     }
 
-    internal static List<ClientConnection> ReadSet(FastJsonElement json)
-    {
-        var connections = new List<ClientConnection>();
-        foreach (var item in json["connectionSet"].Items) connections.Add(Read(item));
-        return connections;
-    }
+    internal static List<ClientConnection> ReadSet(FastJsonElement json) => json["connectionSet"].AsList(Read);
 }
 
 /// <summary>Answer to GET_CONSUMER_CONNECTION_LIST (203).</summary>
@@ -59,8 +54,7 @@ public sealed record ConsumerConnections
 
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         ClientConnection.WriteSet(json, Connections);
         json.Property("consumeFromWhere", ConsumeFromWhere);
         json.Property("consumeType", ConsumeType);
@@ -73,8 +67,7 @@ public sealed record ConsumerConnections
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static ConsumerConnections Decode(ReadOnlySpan<byte> body)

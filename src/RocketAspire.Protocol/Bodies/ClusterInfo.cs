@@ -15,8 +15,7 @@ public sealed record ClusterInfo
 
     internal byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("brokerAddrTable");
         foreach (var (name, broker) in BrokerAddrTable)
         {
@@ -28,8 +27,7 @@ public sealed record ClusterInfo
         json.StartObject("clusterAddrTable");
         foreach (var (cluster, brokers) in ClusterAddrTable) json.Property(cluster, brokers);
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static ClusterInfo Decode(ReadOnlySpan<byte> body)

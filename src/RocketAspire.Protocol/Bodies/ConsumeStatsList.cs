@@ -16,8 +16,7 @@ internal sealed record ConsumeStatsList(
 {
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.Property("brokerAddr", BrokerAddr);
         json.StartArray("consumeStatsList");
         foreach (var (group, stats) in Groups)
@@ -31,8 +30,7 @@ internal sealed record ConsumeStatsList(
 
         json.EndArray();
         json.Property("totalDiff", TotalDiff);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumeStatsList Decode(ReadOnlySpan<byte> body)
@@ -43,8 +41,7 @@ internal sealed record ConsumeStatsList(
         {
             foreach (var (key, value) in item.Properties)
             {
-                var stats = new List<ConsumeStats>();
-                foreach (var one in value.Items) stats.Add(ConsumeStats.Read(one));
+                var stats = value.AsList(ConsumeStats.Read);
                 groups.Add(new(key.AsString() ?? "", stats));
             }
         }

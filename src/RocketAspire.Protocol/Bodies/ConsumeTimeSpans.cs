@@ -13,8 +13,7 @@ internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("consumeTimeSpanSet");
         foreach (var span in Spans)
         {
@@ -29,8 +28,7 @@ internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumeTimeSpans Decode(ReadOnlySpan<byte> body)

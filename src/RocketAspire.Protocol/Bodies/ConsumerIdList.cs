@@ -5,11 +5,9 @@ internal sealed record ConsumerIdList(IReadOnlyCollection<string> ClientIds)
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("consumerIdList", ClientIds);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumerIdList Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["consumerIdList"].AsStrings());

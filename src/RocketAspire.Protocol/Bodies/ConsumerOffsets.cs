@@ -20,8 +20,7 @@ internal static class ConsumerOffsets
         DataVersion? version = null
     )
     {
-        var json = new FastJsonWriter(quoteKeys: true);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys: true);
         if (version is not null)
         {
             json.Key("dataVersion");
@@ -42,8 +41,7 @@ internal static class ConsumerOffsets
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <summary>Entries that aren't of the form are left out: one broken line must not cost all groups their progress.</summary>

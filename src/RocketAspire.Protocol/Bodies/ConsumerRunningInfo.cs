@@ -107,8 +107,7 @@ internal sealed record ConsumerRunningInfo
 
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.Property("jstack", Jstack);
         json.StartObject("mqTable");
         foreach (var (queue, info) in Queues)
@@ -132,8 +131,7 @@ internal sealed record ConsumerRunningInfo
         json.StartArray("subscriptionSet");
         foreach (var subscription in Subscriptions) subscription.Write(json);
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumerRunningInfo Decode(ReadOnlySpan<byte> body)
@@ -143,8 +141,7 @@ internal sealed record ConsumerRunningInfo
         foreach (var (key, value) in json["mqTable"].Properties) queues.Add(new(MessageQueue.ReadKey(key), ProcessQueueInfo.Read(value)));
         var status = new Dictionary<string, ConsumeStatus>(StringComparer.Ordinal);
         foreach (var (key, value) in json["statusTable"].Properties) status[key.AsString() ?? ""] = ConsumeStatus.Read(value);
-        var subscriptions = new List<SubscriptionData>();
-        foreach (var item in json["subscriptionSet"].Items) subscriptions.Add(SubscriptionData.Read(item));
+        var subscriptions = json["subscriptionSet"].AsList(SubscriptionData.Read);
         return new()
         {
             Properties = json["properties"].AsStringMap(),
@@ -168,15 +165,13 @@ internal sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit,
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("autoCommit", AutoCommit);
         json.Property("consumeResult", ConsumeResult);
         json.Property("order", Order);
         json.Property("remark", Remark);
         json.Property("spentTimeMills", SpentTimeMills);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumeMessageDirectlyResult Decode(ReadOnlySpan<byte> body)

@@ -11,8 +11,7 @@ internal sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
 {
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("correctionOffsets");
         foreach (var (queueId, offset) in Offsets)
         {
@@ -21,8 +20,7 @@ internal sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static CorrectionOffsets Decode(ReadOnlySpan<byte> body)

@@ -7,8 +7,7 @@ internal static class DelayOffsets
 {
     public static byte[] Encode(IEnumerable<KeyValuePair<int, long>> offsets)
     {
-        var json = new FastJsonWriter(quoteKeys: true);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys: true);
         json.StartObject("offsetTable");
         foreach (var (level, offset) in offsets)
         {
@@ -17,8 +16,7 @@ internal static class DelayOffsets
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static SortedDictionary<int, long> Decode(ReadOnlySpan<byte> body)

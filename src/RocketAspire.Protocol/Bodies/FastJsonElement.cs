@@ -107,6 +107,14 @@ internal readonly struct FastJsonElement
         return list;
     }
 
+    /// <summary>The items of an array; empty for anything else.</summary>
+    public List<T> AsList<T>(Func<FastJsonElement, T> read)
+    {
+        var list = new List<T>();
+        foreach (var item in Items) list.Add(read(item));
+        return list;
+    }
+
     /// <summary>A map of strings; empty for anything else.</summary>
     public SortedDictionary<string, string> AsStringMap()
     {

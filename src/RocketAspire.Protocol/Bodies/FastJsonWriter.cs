@@ -31,6 +31,20 @@ internal sealed class FastJsonWriter
 
     public byte[] ToArray() => _buffer.WrittenSpan.ToArray();
 
+    /// <summary>A writer inside the one object that a body consists of. <see cref="EndBody"/> ends it.</summary>
+    public static FastJsonWriter StartBody(bool quoteKeys = false)
+    {
+        var json = new FastJsonWriter(quoteKeys);
+        json.StartObject();
+        return json;
+    }
+
+    public byte[] EndBody()
+    {
+        EndObject();
+        return ToArray();
+    }
+
     public override string ToString() => Encoding.UTF8.GetString(_buffer.WrittenSpan);
 
     public void Reset()

@@ -6,12 +6,10 @@ internal sealed record GroupDeletionList(IReadOnlyList<string> Groups, bool Clea
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("cleanOffset", CleanOffset);
         json.Property("groupNameList", Groups);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static GroupDeletionList Decode(ReadOnlySpan<byte> body)

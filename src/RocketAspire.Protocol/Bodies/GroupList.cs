@@ -9,11 +9,9 @@ internal sealed record GroupList(IReadOnlyCollection<string> Groups)
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("groupList", Groups);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static GroupList Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["groupList"].AsStrings());

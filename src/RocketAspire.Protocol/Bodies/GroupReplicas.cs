@@ -50,12 +50,7 @@ public sealed record GroupReplicas
         json.EndArray();
     }
 
-    private static List<ReplicaIdentity> ReadAll(FastJsonElement json)
-    {
-        var replicas = new List<ReplicaIdentity>();
-        foreach (var item in json.Items) replicas.Add(ReplicaIdentity.Read(item));
-        return replicas;
-    }
+    private static List<ReplicaIdentity> ReadAll(FastJsonElement json) => json.AsList(ReplicaIdentity.Read);
 }
 
 /// <summary>One copy.</summary>

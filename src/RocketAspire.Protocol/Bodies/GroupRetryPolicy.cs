@@ -74,8 +74,7 @@ public sealed record GroupRetryPolicy
 
     private static CustomizedRetryPolicy ReadWaits(FastJsonElement next)
     {
-        var waits = new List<long>();
-        foreach (var item in next.Items) waits.Add(item.AsInt64());
+        var waits = next.AsList(static item => item.AsInt64());
         return waits.Count == 0 ? DefaultWaits : new() { NextMs = waits };
     }
 }

@@ -22,8 +22,7 @@ public sealed record HaRuntimeInfo
 
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Key("haClientRuntimeInfo");
         (Client ?? new HaClientInfo(null, 0, 0, 0, 0)).Write(json);
         json.StartArray("haConnectionInfo");
@@ -32,15 +31,13 @@ public sealed record HaRuntimeInfo
         json.Property("inSyncSlaveNums", Connections.Count(static connection => connection.InSync));
         json.Property("master", IsMaster);
         json.Property("masterCommitLogMaxOffset", MasterCommitLogMaxOffset);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static HaRuntimeInfo Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var connections = new List<HaConnectionInfo>();
-        foreach (var item in json["haConnectionInfo"].Items) connections.Add(HaConnectionInfo.Read(item));
+        var connections = json["haConnectionInfo"].AsList(HaConnectionInfo.Read);
         return new HaRuntimeInfo
         {
             MasterCommitLogMaxOffset = json["masterCommitLogMaxOffset"].AsInt64(),

@@ -15,8 +15,7 @@ internal sealed record HeartbeatData
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("clientID", ClientId);
         json.StartArray("consumerDataSet");
         foreach (var consumer in Consumers) consumer.Write(json);
@@ -30,15 +29,13 @@ internal sealed record HeartbeatData
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static HeartbeatData Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var consumers = new List<ConsumerData>();
-        foreach (var item in json["consumerDataSet"].Items) consumers.Add(ConsumerData.Read(item));
+        var consumers = json["consumerDataSet"].AsList(ConsumerData.Read);
         var producers = new List<string>();
         foreach (var item in json["producerDataSet"].Items)
         {
@@ -81,8 +78,7 @@ internal sealed record ConsumerData
 
     public static ConsumerData Read(FastJsonElement json)
     {
-        var subscriptions = new List<SubscriptionData>();
-        foreach (var item in json["subscriptionDataSet"].Items) subscriptions.Add(SubscriptionData.Read(item));
+        var subscriptions = json["subscriptionDataSet"].AsList(SubscriptionData.Read);
         return new ConsumerData
         {
             GroupName = json["groupName"].AsString() ?? "",

@@ -9,13 +9,11 @@ internal sealed record KvTable(IReadOnlyDictionary<string, string> Table)
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartObject("table");
         foreach (var (key, value) in Table) json.Property(key, value);
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static KvTable Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["table"].AsStringMap());

@@ -51,8 +51,7 @@ internal sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChang
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("subscriptionSet");
         foreach (var change in Changes)
         {
@@ -75,8 +74,7 @@ internal sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChang
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <exception cref="FastJsonException">Not JSON, or an action that isn't known.</exception>

@@ -4,14 +4,12 @@ internal sealed record LockBatchBody(string ConsumerGroup, string ClientId, IRea
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("clientId", ClientId);
         json.Property("consumerGroup", ConsumerGroup);
         json.Key("mqSet");
         LockedQueuesBody.WriteQueues(json, Queues);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static LockBatchBody Decode(ReadOnlySpan<byte> body)
@@ -29,12 +27,10 @@ internal sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Key("lockOKMQSet");
         WriteQueues(json, Queues);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static LockedQueuesBody Decode(ReadOnlySpan<byte> body) => new(ReadQueues(FastJson.Parse(body)["lockOKMQSet"]));
@@ -46,10 +42,5 @@ internal sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
         json.EndArray();
     }
 
-    internal static List<MessageQueue> ReadQueues(FastJsonElement json)
-    {
-        var queues = new List<MessageQueue>();
-        foreach (var item in json.Items) queues.Add(MessageQueue.Read(item));
-        return queues;
-    }
+    internal static List<MessageQueue> ReadQueues(FastJsonElement json) => json.AsList(MessageQueue.Read);
 }

@@ -50,8 +50,7 @@ internal static class MessageRequestModes
 {
     public static byte[] Encode(IEnumerable<MessageRequestMode> modes)
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartObject("messageRequestModeMap");
         foreach (var topic in modes.GroupBy(static mode => mode.Topic).OrderBy(static topic => topic.Key, StringComparer.Ordinal))
         {
@@ -66,8 +65,7 @@ internal static class MessageRequestModes
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static List<MessageRequestMode> Decode(ReadOnlySpan<byte> body)

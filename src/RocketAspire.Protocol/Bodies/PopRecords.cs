@@ -41,8 +41,7 @@ internal sealed record PopCheckPointBody
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("bm", 0);
         json.Property("bn", BrokerName);
         json.Property("c", Group);
@@ -58,15 +57,13 @@ internal sealed record PopCheckPointBody
         json.Property("ro", 0);
         json.Property("so", StartOffset);
         json.Property("t", Topic);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static PopCheckPointBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var offsets = new List<int>();
-        foreach (var item in json["d"].Items) offsets.Add(item.AsInt32());
+        var offsets = json["d"].AsList(static item => item.AsInt32());
         return new()
         {
             Topic = json["t"].AsString() ?? "",
@@ -115,8 +112,7 @@ internal sealed record PopAckBody
 
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("ao", AckOffsets.Count == 1 ? AckOffsets[0] : -1);
         if (AckOffsets.Count != 1)
         {
@@ -131,15 +127,13 @@ internal sealed record PopAckBody
         json.Property("q", QueueId);
         json.Property("so", StartOffset);
         json.Property("t", Topic);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static PopAckBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var offsets = new List<long>();
-        foreach (var item in json["aol"].Items) offsets.Add(item.AsInt64());
+        var offsets = json["aol"].AsList(static item => item.AsInt64());
         if (offsets.Count == 0) offsets.Add(json["ao"].AsInt64(-1));
         return new()
         {

@@ -4,11 +4,9 @@ internal sealed record ProducerConnections(IReadOnlyList<ClientConnection> Conne
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         ClientConnection.WriteSet(json, Connections);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ProducerConnections Decode(ReadOnlySpan<byte> body) => new(ClientConnection.ReadSet(FastJson.Parse(body)));

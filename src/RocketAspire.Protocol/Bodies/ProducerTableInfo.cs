@@ -17,8 +17,7 @@ public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<Pr
 {
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartObject("data");
         foreach (var (group, producers) in Groups)
         {
@@ -38,8 +37,7 @@ public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<Pr
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static ProducerTableInfo Decode(ReadOnlySpan<byte> body)

@@ -8,8 +8,7 @@ internal sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consu
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("consumers");
         foreach (var (client, consumer) in Consumers)
         {
@@ -22,8 +21,7 @@ internal sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consu
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ProxiedConsumersBody Decode(ReadOnlySpan<byte> body)

@@ -9,15 +9,13 @@ internal sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, s
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("clientId", ClientId);
         json.Property("consumerGroup", ConsumerGroup);
         json.Property("messageModel", MessageModel);
         json.Property("strategyName", StrategyName);
         json.Property("topic", Topic);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static QueryAssignmentBody Decode(ReadOnlySpan<byte> body)
@@ -40,8 +38,7 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         if (Assignments is not null)
         {
             json.StartArray("messageQueueAssignments");
@@ -57,8 +54,7 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
             json.EndArray();
         }
 
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static QueryAssignmentAnswer Decode(ReadOnlySpan<byte> body)

@@ -26,8 +26,7 @@ public sealed record QueryConsumeQueueBody
 
     internal byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("filterData", FilterData);
         json.Property("maxQueueIndex", MaxQueueIndex);
         json.Property("minQueueIndex", MinQueueIndex);
@@ -49,8 +48,7 @@ public sealed record QueryConsumeQueueBody
             Subscription.Write(json);
         }
 
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static QueryConsumeQueueBody Decode(ReadOnlySpan<byte> body)

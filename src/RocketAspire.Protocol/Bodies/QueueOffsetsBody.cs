@@ -10,19 +10,16 @@ internal sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue,
 {
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.Key("offsetTable");
         WriteMap(json, Offsets);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <summary>As C++ clients read it: a list instead of a map.</summary>
     public byte[] EncodeForC()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.StartArray("offsetTable");
         foreach (var (queue, offset) in Offsets)
         {
@@ -35,8 +32,7 @@ internal sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue,
         }
 
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static QueueOffsetsBody Decode(ReadOnlySpan<byte> body) => new(ReadMap(FastJson.Parse(body)["offsetTable"]));
@@ -73,8 +69,7 @@ internal sealed record ConsumerStatusBody(
 {
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("consumerTable");
         foreach (var (clientId, offsets) in Clients)
         {
@@ -85,8 +80,7 @@ internal sealed record ConsumerStatusBody(
         json.EndObject();
         json.Key("messageQueueTable");
         QueueOffsetsBody.WriteMap(json, Own);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static ConsumerStatusBody Decode(ReadOnlySpan<byte> body)

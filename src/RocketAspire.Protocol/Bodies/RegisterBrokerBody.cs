@@ -31,13 +31,11 @@ internal sealed record RegisterBrokerBody
     public byte[] Encode(bool compressed = false)
     {
         if (compressed) return EncodeCompressed();
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("filterServerList", FilterServers);
         json.Key("topicConfigSerializeWrapper");
         TopicConfigs.Write(json);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     /// <param name="compressed">What the header's field of that name says.</param>

@@ -75,8 +75,7 @@ public sealed record SubscriptionData
 
     internal static SubscriptionData Read(FastJsonElement json)
     {
-        var codes = new List<int>();
-        foreach (var item in json["codeSet"].Items) codes.Add(item.AsInt32());
+        var codes = json["codeSet"].AsList(static item => item.AsInt32());
         return new SubscriptionData
         {
             ClassFilterMode = json["classFilterMode"].AsBoolean(),

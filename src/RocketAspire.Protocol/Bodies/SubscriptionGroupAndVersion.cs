@@ -7,8 +7,7 @@ internal sealed record SubscriptionGroupAndVersion(DataVersion DataVersion, IRea
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Key("dataVersion");
         DataVersion.Write(json);
         json.StartObject("subscriptionGroupTable");
@@ -19,8 +18,7 @@ internal sealed record SubscriptionGroupAndVersion(DataVersion DataVersion, IRea
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static SubscriptionGroupAndVersion Decode(ReadOnlySpan<byte> body)

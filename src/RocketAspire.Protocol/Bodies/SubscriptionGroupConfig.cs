@@ -117,8 +117,6 @@ public sealed record SubscriptionGroupConfig
     private static List<SimpleSubscriptionData>? ReadSubscriptions(FastJsonElement json)
     {
         if (json.Kind != FastJsonKind.Array) return null;
-        var list = new List<SimpleSubscriptionData>();
-        foreach (var item in json.Items) list.Add(SimpleSubscriptionData.Read(item));
-        return list;
+        return json.AsList(SimpleSubscriptionData.Read);
     }
 }

@@ -9,8 +9,7 @@ internal sealed record SubscriptionOfGroup(string Group, string Topic, Subscript
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("group", Group);
         if (Subscription is not null)
         {
@@ -19,8 +18,7 @@ internal sealed record SubscriptionOfGroup(string Group, string Topic, Subscript
         }
 
         json.Property("topic", Topic);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static SubscriptionOfGroup Decode(ReadOnlySpan<byte> body)

@@ -9,12 +9,10 @@ internal sealed record TopicList(IReadOnlyCollection<string> Topics, string? Bro
 {
     public byte[] Encode()
     {
-        var json = new FastJsonWriter();
-        json.StartObject();
+        var json = FastJsonWriter.StartBody();
         json.Property("brokerAddr", BrokerAddr);
         json.Property("topicList", Topics);
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static TopicList Decode(ReadOnlySpan<byte> body)

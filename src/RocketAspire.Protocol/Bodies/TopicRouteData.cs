@@ -117,8 +117,7 @@ public sealed record TopicRouteData
     /// expect.</param>
     internal byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartArray("brokerDatas");
         foreach (var broker in BrokerDatas) broker.Write(json);
         json.EndArray();
@@ -129,17 +128,14 @@ public sealed record TopicRouteData
         json.StartArray("queueDatas");
         foreach (var queue in QueueDatas) queue.Write(json);
         json.EndArray();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     internal static TopicRouteData Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var queues = new List<QueueData>();
-        foreach (var item in json["queueDatas"].Items) queues.Add(QueueData.Read(item));
-        var brokers = new List<BrokerData>();
-        foreach (var item in json["brokerDatas"].Items) brokers.Add(BrokerData.Read(item));
+        var queues = json["queueDatas"].AsList(QueueData.Read);
+        var brokers = json["brokerDatas"].AsList(BrokerData.Read);
         var filters = new SortedDictionary<string, List<string>>(StringComparer.Ordinal);
         foreach (var (key, value) in json["filterServerTable"].Properties) filters[key.AsString() ?? ""] = value.AsStrings();
         return new TopicRouteData

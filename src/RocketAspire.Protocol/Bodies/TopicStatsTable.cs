@@ -4,8 +4,7 @@ internal sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, 
 {
     public byte[] Encode(bool quoteKeys)
     {
-        var json = new FastJsonWriter(quoteKeys);
-        json.StartObject();
+        var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("offsetTable");
         foreach (var (queue, offset) in Queues)
         {
@@ -18,8 +17,7 @@ internal sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, 
         }
 
         json.EndObject();
-        json.EndObject();
-        return json.ToArray();
+        return json.EndBody();
     }
 
     public static TopicStatsTable Decode(ReadOnlySpan<byte> body)

@@ -47,13 +47,7 @@ public sealed record UserInfo(string? Username, string? Password = null, string?
     internal static UserInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
     /// <summary>An empty body is an empty list.</summary>
-    internal static List<UserInfo> DecodeList(ReadOnlySpan<byte> body)
-    {
-        var users = new List<UserInfo>();
-        if (body.IsEmpty) return users;
-        foreach (var item in FastJson.Parse(body).Items) users.Add(Read(item));
-        return users;
-    }
+    internal static List<UserInfo> DecodeList(ReadOnlySpan<byte> body) => body.IsEmpty ? [] : FastJson.Parse(body).AsList(Read);
 
     internal static UserInfo Read(FastJsonElement user) =>
         new(user["username"].AsString(), user["password"].AsString(), user["userType"].AsString(), user["userStatus"].AsString());

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace RocketAspire.Protocol.Messages;
@@ -143,6 +144,9 @@ internal static class MessageProperties
         byte[] pair = [.. key, NameEnd, .. Encoding.UTF8.GetBytes(value)];
         return Rewrite(encoded, key, pair);
     }
+
+    public static byte[] With(ReadOnlySpan<byte> encoded, string name, long value) =>
+        With(encoded, name, value.ToString(CultureInfo.InvariantCulture));
 
     public static byte[] Without(ReadOnlySpan<byte> encoded, string name) => Rewrite(encoded, Encoding.UTF8.GetBytes(name), []);
 

@@ -61,6 +61,15 @@ internal static class MessageRecordCodec
         return size;
     }
 
+    /// <summary>The records one after the other, as in the body of an answer.</summary>
+    public static byte[] EncodeAll(params IReadOnlyList<MessageRecord> records)
+    {
+        var body = new byte[records.Sum(Measure)];
+        var at = 0;
+        foreach (var record in records) at += Encode(record, body.AsSpan(at));
+        return body;
+    }
+
     /// <summary>
     /// Reads the record at the start of <paramref name="source"/>. False: not a whole record, or (when asked) a wrong CRC.
     /// </summary>

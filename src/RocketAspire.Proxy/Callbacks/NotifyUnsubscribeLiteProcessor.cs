@@ -17,15 +17,8 @@ internal sealed class NotifyUnsubscribeLiteProcessor(ClientTable clients)
     {
         if (clients.Find(header.ClientId) is not { } client)
             return request.CreateResponse(ResponseCode.SystemError, $"the client {header.ClientId} isn't connected here");
-        await client.Lite.Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
+        using (await SemaphoreTurn.TakeAsync(client.Lite.Turn, cancellationToken).ConfigureAwait(false))
             client.Lite.LiteTopics.Remove(header.LiteTopic);
-        }
-        finally
-        {
-            client.Lite.Turn.Release();
-        }
 
         if (client.Stream is { } stream)
         {

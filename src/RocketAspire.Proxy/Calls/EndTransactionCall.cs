@@ -57,7 +57,7 @@ internal sealed class EndTransactionCall(ClusterKnowledge cluster, TransactionId
             return new() { Status = Statuses.Ok };
         }
 
-        var answer = await cluster.AskAsync(broker, command, options.SendTimeout, call.Ended).ConfigureAwait(false);
+        var answer = await cluster.AskAsync(broker, command, call.Ended).ConfigureAwait(false);
         if (answer.Code == ResponseCode.Success) return new() { Status = Statuses.Ok };
         if (options.BehaveLike is null) return new() { Status = Statuses.Of(answer.Code, answer.Remark) };
         Log.RefusedEndConfirmed(logger, request.TransactionId, answer.Remark ?? "");

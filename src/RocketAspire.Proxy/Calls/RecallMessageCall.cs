@@ -12,7 +12,7 @@ namespace RocketAspire.Proxy.Calls;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/processor/ProducerProcessor.java
 /// </remarks>
-internal sealed class RecallMessageCall(ClusterKnowledge cluster, ProxyOptions options)
+internal sealed class RecallMessageCall(ClusterKnowledge cluster)
 {
     public async Task<RecallMessageResponse> AnswerAsync(CallContext call, RecallMessageRequest request)
     {
@@ -28,7 +28,7 @@ internal sealed class RecallMessageCall(ClusterKnowledge cluster, ProxyOptions o
             RequestCode.RecallMessage,
             new RecallMessageRequestHeader(topic, request.RecallHandle, null).ToExtFields()
         );
-        var answer = await cluster.AskAsync(broker, command, options.SendTimeout, call.Ended).ConfigureAwait(false);
+        var answer = await cluster.AskAsync(broker, command, call.Ended).ConfigureAwait(false);
         return answer.Code == ResponseCode.Success
             ? new() { Status = Statuses.Ok, MessageId = answer.ExtFields["msgId"] ?? handle.MessageId }
             : new() { Status = Statuses.Of(answer.Code, answer.Remark) };

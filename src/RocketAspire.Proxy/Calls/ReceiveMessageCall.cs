@@ -100,18 +100,8 @@ internal sealed class ReceiveMessageCall(
         var leastMs = (long)limits.MinReceiveInvisibleTime.TotalMilliseconds;
         if (!autoRenew && Checks.InvisibleTime(invisibleMs, leastMs, limits) is { } wrongTime) return (wrongTime, null);
         var topic = request.MessageQueue!.Topic.Name;
-        var expression = request.FilterExpression ?? new FilterExpression();
-        if (
-            !SubscriptionData.TryBuild(
-                topic,
-                expression.Expression,
-                expression.Type == FilterType.Sql ? SubscriptionData.Sql92 : SubscriptionData.Tag,
-                out var filter
-            )
-        )
-        {
+        if (ConsumerHeartbeats.SubscriptionOf(request.MessageQueue.Topic, request.FilterExpression ?? new()) is not { } filter)
             return (Statuses.Of(Code.IllegalFilterExpression, "subString split error"), null);
-        }
         var config = await cluster.GroupAsync(request.Group.Name, call.Ended).ConfigureAwait(false);
         var isOrdered = config?.ConsumeMessageOrderly ?? settings?.Subscription?.Fifo ?? false;
         var maxAttempts = (config ?? new SubscriptionGroupConfig()).RetryMaxTimes + 1;

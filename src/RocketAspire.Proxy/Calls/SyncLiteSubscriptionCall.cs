@@ -4,6 +4,7 @@ using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Clients;
 using RocketAspire.Proxy.Cluster;
 using RocketAspire.Proxy.V2;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy.Calls;
 
@@ -11,7 +12,7 @@ namespace RocketAspire.Proxy.Calls;
 /// SyncLiteSubscription: a client reports its lite topics. The proxy sends them to every broker of the parent topic, and repeats them every
 /// few seconds because a restarted broker has forgotten them.
 /// </summary>
-internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientTable clients, ProxyOptions options)
+internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientTable clients)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -22,30 +23,23 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
             if (Checks.LiteTopic(liteTopic) is { } wrongName) return new() { Status = wrongName };
         if (clients.Find(call.ClientId) is not { } session) return new() { Status = HeartbeatCall.NoSettings };
         var quota = GroupAttributes.LiteQuotaOf(await cluster.GroupAsync(request.Group.Name, call.Ended).ConfigureAwait(false));
-        await session.Lite.Turn.WaitAsync(call.Ended).ConfigureAwait(false);
-        try
-        {
-            var wanted = Change(session.Lite.LiteTopics, request);
-            if (quota >= 0 && wanted.Count > quota && wanted.Count > session.Lite.LiteTopics.Count)
-                return new() { Status = Statuses.Of(Code.LiteSubscriptionQuotaExceeded, $"a client may have {quota} lite subscriptions") };
-            var status = await TellAsync(Describe(call.ClientId, request), call.Ended).ConfigureAwait(false);
-            if (status.Code != Code.Ok) return new() { Status = status };
-            (session.Lite.Group, session.Lite.Topic, session.Lite.IsSynced) = (request.Group.Name, request.Topic.Name, true);
-            session.Lite.LiteTopics.Clear();
-            session.Lite.LiteTopics.UnionWith(wanted);
-            return new() { Status = status };
-        }
-        finally
-        {
-            session.Lite.Turn.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(session.Lite.Turn, call.Ended).ConfigureAwait(false);
+        var wanted = Change(session.Lite.LiteTopics, request);
+        if (quota >= 0 && wanted.Count > quota && wanted.Count > session.Lite.LiteTopics.Count)
+            return new() { Status = Statuses.Of(Code.LiteSubscriptionQuotaExceeded, $"a client may have {quota} lite subscriptions") };
+        var status = await TellAsync(Describe(call.ClientId, request), call.Ended).ConfigureAwait(false);
+        if (status.Code != Code.Ok) return new() { Status = status };
+        (session.Lite.Group, session.Lite.Topic, session.Lite.IsSynced) = (request.Group.Name, request.Topic.Name, true);
+        session.Lite.LiteTopics.Clear();
+        session.Lite.LiteTopics.UnionWith(wanted);
+        return new() { Status = status };
     }
 
     public async Task RepeatAsync(CancellationToken cancellationToken)
     {
         foreach (var client in clients.All().Where(static client => client.Lite.IsSynced))
         {
-            await client.Lite.Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            using var turn = await SemaphoreTurn.TakeAsync(client.Lite.Turn, cancellationToken).ConfigureAwait(false);
             try
             {
                 var all = new LiteSubscriptionChange(
@@ -55,10 +49,6 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
             catch (Exception e) when (ClusterFailure.Matches(e))
             {
                 // The next repetition sends it.
-            }
-            finally
-            {
-                client.Lite.Turn.Release();
             }
         }
     }
@@ -127,14 +117,8 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
         {
             try
             {
-                return await cluster
-                    .AskAsync(
-                        broker.Address,
-                        RemotingCommand.CreateRequest(RequestCode.LiteSubscriptionCtl, body: body),
-                        options.SendTimeout,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                var request = RemotingCommand.CreateRequest(RequestCode.LiteSubscriptionCtl, body: body);
+                return await cluster.AskAsync(broker.Address, request, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (ClusterFailure.Matches(e))
             {

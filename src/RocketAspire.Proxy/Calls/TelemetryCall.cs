@@ -1,5 +1,4 @@
 using Grpc.Core;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Clients;
@@ -151,13 +150,7 @@ internal sealed class TelemetryCall(
             case Settings.PubSubOneofCase.Subscription:
                 if (Checks.Group(settings.Subscription.Group) is { } wrongGroup) return wrongGroup;
                 return settings.Subscription.Subscriptions.All(static entry =>
-                    SubscriptionData.TryBuild(
-                        entry.Topic?.Name ?? "",
-                        entry.Expression?.Expression,
-                        entry.Expression?.Type == FilterType.Sql ? SubscriptionData.Sql92 : SubscriptionData.Tag,
-                        out _
-                    )
-                )
+                    ConsumerHeartbeats.SubscriptionOf(entry.Topic, entry.Expression) is not null)
                     ? null
                     : Statuses.Of(Code.IllegalFilterExpression, "expression format is not correct");
             default:

@@ -48,38 +48,30 @@ internal sealed class ConsumerHeartbeats(ClusterKnowledge cluster, ClientTable c
     {
         var settings = client.Settings;
         if (settings.PubSubCase != Settings.PubSubOneofCase.Subscription) return null;
+        var filters = settings.Subscription.Subscriptions.Select(static entry => SubscriptionOf(entry.Topic, entry.Expression));
         return new(
             new ClientConnection(client.ClientId, client.RemoteAddress, client.Language, RocketMQVersion.V5_0_0),
             new ConsumerData
             {
                 GroupName = settings.Subscription.Group.Name,
                 ConsumeType = settings.ClientType == ClientType.SimpleConsumer ? "CONSUME_ACTIVELY" : "CONSUME_PASSIVELY",
-                Subscriptions = [.. SubscriptionsOf(settings)],
+                Subscriptions = [.. filters.OfType<SubscriptionData>()],
             });
     }
 
-    public static IEnumerable<SubscriptionData> SubscriptionsOf(Settings settings)
+    /// <summary>A client's filter as brokers know it; null when its expression is wrong.</summary>
+    public static SubscriptionData? SubscriptionOf(Resource? topic, FilterExpression? filter)
     {
-        foreach (var entry in settings.Subscription.Subscriptions)
-        {
-            var type = entry.Expression?.Type == FilterType.Sql ? SubscriptionData.Sql92 : SubscriptionData.Tag;
-            if (SubscriptionData.TryBuild(entry.Topic?.Name ?? "", entry.Expression?.Expression, type, out var subscription))
-                yield return subscription;
-        }
+        var type = filter?.Type == FilterType.Sql ? SubscriptionData.Sql92 : SubscriptionData.Tag;
+        return SubscriptionData.TryBuild(topic?.Name ?? "", filter?.Expression, type, out var subscription) ? subscription : null;
     }
 
     private async Task TellAsync(string address, byte[] body, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await cluster
-                .AskAsync(
-                    address,
-                    RemotingCommand.CreateRequest(RequestCode.ProxiedConsumers, body: body),
-                    options.SendTimeout,
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            var request = RemotingCommand.CreateRequest(RequestCode.ProxiedConsumers, body: body);
+            var answer = await cluster.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
             if (answer.Code == ResponseCode.RequestCodeNotSupported)
                 _strangers[address] = 0;
             else if (answer.Code != ResponseCode.Success)

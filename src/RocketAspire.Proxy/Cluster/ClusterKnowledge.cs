@@ -57,6 +57,10 @@ internal sealed class ClusterKnowledge
         return _connection.AskAsync(address, request, cancellationToken, timeout);
     }
 
+    /// <summary>The same, within <see cref="ProxyOptions.SendTimeout"/>.</summary>
+    public ValueTask<RemotingCommand> AskAsync(string address, RemotingCommand request, CancellationToken cancellationToken) =>
+        AskAsync(address, request, _options.SendTimeout, cancellationToken);
+
     /// <summary>Sends and wants no answer.</summary>
     public ValueTask TellAsync(string address, RemotingCommand request, CancellationToken cancellationToken) =>
         _connection.TellAsync(address, request, cancellationToken);

@@ -131,9 +131,7 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
             }
             try
             {
-                return await cluster
-                    .AskAsync(broker, RemotingCommand.CreateRequest(code, fields), options.SendTimeout, cancellationToken)
-                    .ConfigureAwait(false);
+                return await cluster.AskAsync(broker, RemotingCommand.CreateRequest(code, fields), cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is RemotingConnectException || (e is RemotingSendException && isRepeatable))
             {

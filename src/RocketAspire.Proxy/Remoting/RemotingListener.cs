@@ -125,6 +125,8 @@ internal sealed class RemotingListener : IAsyncDisposable
     private IRequestProcessor[] Table(CachedCluster cluster)
     {
         var forwarder = new Forwarder(_requests, cluster, _logger);
+        var forwarded = new ForwardedRequests(forwarder, cluster, _options);
+        var members = new MemberRequests(_members, _groups);
         return
         [
             new GetRouteProcessor(cluster, _options),
@@ -132,22 +134,22 @@ internal sealed class RemotingListener : IAsyncDisposable
             new SendMessageProcessor(RequestCode.SendMessageV2, forwarder, cluster, _groups, _options),
             new SendMessageProcessor(RequestCode.SendBatchMessage, forwarder, cluster, _groups, _options),
             new EndTransactionProcessor(forwarder, _checked, _logger),
-            new RecallMessageProcessor(forwarder, cluster, _options),
-            new HeartBeatProcessor(_members),
-            new UnregisterClientProcessor(_members, _groups),
-            new CheckClientConfigProcessor(),
-            new GetConsumersProcessor(RequestCode.GetConsumerListByGroup, _members),
-            new GetConsumersProcessor(RequestCode.GetConsumerConnectionList, _members),
+            Processor.Of(RequestCode.RecallMessage, forwarded.RecallAsync),
+            Processor.Of(RequestCode.HeartBeat, members.Heartbeat),
+            Processor.Of(RequestCode.UnregisterClient, members.Unregister),
+            Processor.Of(RequestCode.CheckClientConfig, MemberRequests.CheckConfig),
+            Processor.Of(RequestCode.GetConsumerListByGroup, members.GetConsumers),
+            Processor.Of(RequestCode.GetConsumerConnectionList, members.GetConsumers),
             new PullMessageProcessor(RequestCode.PullMessage, forwarder, _members, _stopping.Token),
             new PullMessageProcessor(RequestCode.LitePullMessage, forwarder, _members, _stopping.Token),
-            new LockBatchProcessor(RequestCode.LockBatchMq, forwarder),
-            new LockBatchProcessor(RequestCode.UnlockBatchMq, forwarder),
-            new ForwardedProcessor(RequestCode.ConsumerSendMsgBack, forwarder),
-            new ForwardedProcessor(RequestCode.QueryConsumerOffset, forwarder),
-            new ForwardedProcessor(RequestCode.UpdateConsumerOffset, forwarder),
-            new ForwardedProcessor(RequestCode.SearchOffsetByTimestamp, forwarder),
-            new ForwardedProcessor(RequestCode.GetMaxOffset, forwarder),
-            new ForwardedProcessor(RequestCode.GetMinOffset, forwarder),
+            Processor.Of(RequestCode.LockBatchMq, forwarded.LockAsync),
+            Processor.Of(RequestCode.UnlockBatchMq, forwarded.LockAsync),
+            Processor.Of(RequestCode.ConsumerSendMsgBack, forwarded.ForwardAsync),
+            Processor.Of(RequestCode.QueryConsumerOffset, forwarded.ForwardAsync),
+            Processor.Of(RequestCode.UpdateConsumerOffset, forwarded.ForwardAsync),
+            Processor.Of(RequestCode.SearchOffsetByTimestamp, forwarded.ForwardAsync),
+            Processor.Of(RequestCode.GetMaxOffset, forwarded.ForwardAsync),
+            Processor.Of(RequestCode.GetMinOffset, forwarded.ForwardAsync),
             new PopProcessor(RequestCode.PopMessage, _logger),
             new PopProcessor(RequestCode.AckMessage, _logger),
             new PopProcessor(RequestCode.ChangeMessageInvisibletime, _logger),

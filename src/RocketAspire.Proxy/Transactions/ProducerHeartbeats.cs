@@ -14,7 +14,7 @@ namespace RocketAspire.Proxy.Transactions;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/service/transaction/ClusterTransactionService.java
 /// </remarks>
-internal sealed class ProducerHeartbeats(ClusterKnowledge cluster, ClientTable clients, ProxyOptions options, ILogger logger)
+internal sealed class ProducerHeartbeats(ClusterKnowledge cluster, ClientTable clients, ILogger logger)
 {
     private const int MaxGroupsAtOnce = 100;
 
@@ -56,25 +56,15 @@ internal sealed class ProducerHeartbeats(ClusterKnowledge cluster, ClientTable c
         {
             foreach (var part in topics.Chunk(MaxGroupsAtOnce))
             {
-                await AskAsync(
-                        address,
-                        RequestCode.HeartBeat,
-                        null,
-                        new HeartbeatData { ClientId = _clientId, Producers = part }.Encode(),
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                var body = new HeartbeatData { ClientId = _clientId, Producers = part }.Encode();
+                var request = RemotingCommand.CreateRequest(RequestCode.HeartBeat, body: body);
+                await cluster.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
             }
             foreach (var topic in gone)
             {
-                await AskAsync(
-                        address,
-                        RequestCode.UnregisterClient,
-                        new UnregisterClientRequestHeader(_clientId, topic, null).ToExtFields(),
-                        default,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                var fields = new UnregisterClientRequestHeader(_clientId, topic, null).ToExtFields();
+                var request = RemotingCommand.CreateRequest(RequestCode.UnregisterClient, fields);
+                await cluster.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
@@ -82,15 +72,4 @@ internal sealed class ProducerHeartbeats(ClusterKnowledge cluster, ClientTable c
             Log.ProducerHeartbeatFailed(logger, address, e.Message);
         }
     }
-
-    private async Task AskAsync(
-        string address,
-        int code,
-        ExtFields? fields,
-        ReadOnlyMemory<byte> body,
-        CancellationToken cancellationToken
-    ) =>
-        await cluster
-            .AskAsync(address, RemotingCommand.CreateRequest(code, fields, body), options.SendTimeout, cancellationToken)
-            .ConfigureAwait(false);
 }

@@ -98,8 +98,6 @@ internal static class FaultKinds
 internal sealed class MessageFault(
     FaultKind kind, string topic, Func<TrackedMessage, MessageRecord?, bool> matches, string? group = null, string? point = null)
 {
-    private volatile string? _effect;
-
     public FaultKind Kind => kind;
 
     public string Topic => topic;
@@ -111,11 +109,7 @@ internal sealed class MessageFault(
     public string? Group { get; private set; }
 
     /// <summary>What happened; null until the fault has fired.</summary>
-    public string? Effect
-    {
-        get => _effect;
-        set => _effect = value;
-    }
+    public volatile string? Effect;
 
     public Exception? Failure { get; private set; }
 

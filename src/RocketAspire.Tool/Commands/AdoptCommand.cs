@@ -18,9 +18,9 @@ internal static class AdoptCommand
             Description = "For a stopped cluster: its settings files, in a subfolder for each host's address",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var target = Text("--output-path", "DIR", "The folder to publish to later (default: that of the files)");
-        var release = Text("--release", "RELEASE", "The release that a stopped cluster runs, such as 5.3.3");
-        var heap = Text("--heap", "OPTIONS", "The heap of the brokers, such as \"-Xms8g -Xmx8g\"; no node tells it");
+        var target = TextOption.Of("--output-path", "DIR", "The folder to publish to later (default: that of the files)");
+        var release = TextOption.Of("--release", "RELEASE", "The release that a stopped cluster runs, such as 5.3.3");
+        var heap = TextOption.Of("--heap", "OPTIONS", "The heap of the brokers, such as \"-Xms8g -Xmx8g\"; no node tells it");
         var command = new Command("adopt", "Writes the record and the AppHost's lines for a cluster that was set up by hand")
         {
             folder, target, release, heap,
@@ -42,9 +42,6 @@ internal static class AdoptCommand
         });
         return command;
     }
-
-    private static Option<string?> Text(string name, string helpName, string description) =>
-        new(name) { Description = description, HelpName = helpName };
 
     private static string FreeFolder(string? named)
     {
@@ -76,14 +73,11 @@ internal static class AdoptCommand
     {
         var named = FoundNodes.ReleaseOf(release);
         var chosen = (choice with { Timeout = choice.Timeout ?? RequestTimeout }).Resolve(host);
-        var session = (chosen with { Cluster = null }).Open();
-        await using (session)
-        {
-            var found = await new ClusterSurvey(session, chosen.Cluster, token).RunAsync();
-            if (named is not null && found.Release is { } running && running != named)
-                found.Refuse($"--release {named}", $"the brokers run {running}; leave the option out");
-            return found;
-        }
+        await using var session = (chosen with { Cluster = null }).Open();
+        var found = await new ClusterSurvey(session, chosen.Cluster, token).RunAsync();
+        if (named is not null && found.Release is { } running && running != named)
+            found.Refuse($"--release {named}", $"the brokers run {running}; leave the option out");
+        return found;
     }
 
     private static void Write(AdoptedCluster cluster, string path, TextWriter output)

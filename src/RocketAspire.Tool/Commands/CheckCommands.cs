@@ -39,10 +39,7 @@ internal static class CheckCommands
             await using var session = connection.Read(line).Resolve(host).Open();
             var findings = await DoctorCommand
                 .ExamineAsync(session.Connection, session.Admin.Calls.Scope, host.Errors.WriteLine, cancellationToken);
-            if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
-            else
-                foreach (var text in DoctorReport.Lines(findings)) host.Output.WriteLine(text.TrimEnd());
-            return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
+            return Report(findings, "doctor", host, asJson: line.GetValue(output) == RootCommands.Json);
         });
         return command;
     }
@@ -64,5 +61,14 @@ internal static class CheckCommands
             return ToolExit.Success;
         });
         return command;
+    }
+
+    /// <summary>Prints the findings of <c>doctor</c> or <c>verify</c>, and returns the exit code.</summary>
+    public static int Report(IReadOnlyList<DoctorFinding> findings, string command, ToolHost host, bool asJson)
+    {
+        if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
+        else
+            foreach (var text in DoctorReport.Lines(findings, command: command)) host.Output.WriteLine(text.TrimEnd());
+        return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
     }
 }

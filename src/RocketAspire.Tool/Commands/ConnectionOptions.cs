@@ -9,73 +9,52 @@ namespace RocketAspire.Tool.Commands;
 
 internal sealed class ConnectionOptions
 {
-    private readonly Option<string?> _nameServers = new("--name-servers", "-n")
-    {
-        Description = $"The cluster's name servers, ip:port;ip:port. Without it: {ConnectionChoice.NameServersVariable}, "
+    private readonly Option<string?> _nameServers = TextOption.Of(
+        "--name-servers",
+        "ADDRESSES",
+        $"The cluster's name servers, ip:port;ip:port. Without it: {ConnectionChoice.NameServersVariable}, "
             + $"the current context, {ConnectionChoice.Local}",
-        HelpName = "ADDRESSES",
-        Recursive = true,
-    };
+        "-n");
 
-    private readonly Option<string?> _context = new("--context", "-c") { Description = "A saved cluster", HelpName = "NAME", Recursive = true };
+    private readonly Option<string?> _context = TextOption.Of("--context", "NAME", "A saved cluster", "-c");
 
-    private readonly Option<string?> _cluster = new("--cluster")
-    {
-        Description = "The brokerClusterName of one of several clusters on these name servers",
-        HelpName = "NAME",
-        Recursive = true,
-    };
+    private readonly Option<string?> _cluster =
+        TextOption.Of("--cluster", "NAME", "The brokerClusterName of one of several clusters on these name servers");
 
     private readonly Option<string[]> _expect = new("--expect")
     {
         Description = "A broker group that must be running; repeat it for several",
         HelpName = "GROUP",
-        Recursive = true,
     };
 
-    private readonly Option<string?> _accessKey = new("--access-key")
-    {
-        Description = $"The account's name. Without it: {ConnectionChoice.AccessKeyVariable}",
-        HelpName = "NAME",
-        Recursive = true,
-    };
+    private readonly Option<string?> _accessKey =
+        TextOption.Of("--access-key", "NAME", $"The account's name. Without it: {ConnectionChoice.AccessKeyVariable}");
 
-    private readonly Option<string?> _secretKey = new("--secret-key")
-    {
-        Description = $"The account's secret, which other users of this machine can see here. Better: {ConnectionChoice.SecretKeyVariable}",
-        HelpName = "SECRET",
-        Recursive = true,
-    };
+    private readonly Option<string?> _secretKey = TextOption.Of(
+        "--secret-key",
+        "SECRET",
+        $"The account's secret, which other users of this machine can see here. Better: {ConnectionChoice.SecretKeyVariable}");
 
     private readonly Option<bool> _tls = new("--tls")
     {
         Description = "Encrypt connections; a certificate must name its node and lead to a root of this machine",
-        Recursive = true,
     };
 
-    private readonly Option<string?> _trust = new("--trust")
-    {
-        Description = "Trust the roots in this PEM file instead; includes --tls",
-        HelpName = "FILE",
-        Recursive = true,
-    };
+    private readonly Option<string?> _trust = TextOption.Of("--trust", "FILE", "Trust the roots in this PEM file instead; includes --tls");
 
     private readonly Option<bool> _trustAny = new("--trust-any")
     {
         Description = "Accept any certificate, or with --trust any that leads to its roots; includes --tls",
-        Recursive = true,
     };
 
-    private readonly Option<string?> _timeout = new("--timeout")
-    {
-        Description = "How long each request may take: seconds, or a time such as 20s (2)",
-        HelpName = "SECONDS",
-        Recursive = true,
-    };
+    private readonly Option<string?> _timeout =
+        TextOption.Of("--timeout", "SECONDS", "How long each request may take: seconds, or a time such as 20s (2)");
 
     /// <param name="host">For the names of contexts.</param>
     public ConnectionOptions(ToolHost host)
     {
+        Option[] all = [_nameServers, _context, _cluster, .. WithoutCluster];
+        foreach (var option in all) option.Recursive = true;
         _expect.CompletionSources.Add(NameCompletion.Of(host, this, InputSubject.Broker));
         _context.CompletionSources.Add(_ =>
         {
@@ -90,6 +69,8 @@ internal sealed class ConnectionOptions
         });
     }
 
+    private Option[] WithoutCluster => [_expect, _accessKey, _secretKey, _tls, _trust, _trustAny, _timeout];
+
     /// <param name="seesAllClusters">The command looks at each cluster on the name servers.</param>
     public void AddTo(Command command, bool seesAllClusters = false)
     {
@@ -102,8 +83,7 @@ internal sealed class ConnectionOptions
     /// <summary>For a command whose folder names the cluster.</summary>
     public void AddWithoutClusterTo(Command command)
     {
-        Option[] all = [_expect, _accessKey, _secretKey, _tls, _trust, _trustAny, _timeout];
-        foreach (var option in all) command.Options.Add(option);
+        foreach (var option in WithoutCluster) command.Options.Add(option);
     }
 
     public ConnectionChoice Read(ParseResult line) => new()

@@ -12,18 +12,10 @@ internal static class ConsoleCommand
 {
     public static Command Create(ToolHost host, ConnectionOptions connection)
     {
-        var port = new Option<string?>("--port")
-        {
-            Description = $"The console's port ({ConsoleProcess.UsualPort}, or else a free one)",
-            HelpName = "N"
-        };
+        var port = TextOption.Of("--port", "N", $"The console's port ({ConsoleProcess.UsualPort}, or else a free one)");
         var readOnly = new Option<bool>("--read-only") { Description = "Hide and refuse changes" };
         var noBrowser = new Option<bool>("--no-browser") { Description = "Only print the address" };
-        var data = new Option<string?>("--data")
-        {
-            Description = "The folder for charts, alerts and the audit log; off stores none",
-            HelpName = "DIR"
-        };
+        var data = TextOption.Of("--data", "DIR", "The folder for charts, alerts and the audit log; off stores none");
         var command =
             new Command("console", "Opens the web console for a cluster and runs it until Ctrl+C") { port, readOnly, data, noBrowser };
         connection.AddTo(command);

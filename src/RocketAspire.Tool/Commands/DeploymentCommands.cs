@@ -1,6 +1,5 @@
 using System.CommandLine;
 using RocketAspire.Client;
-using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Production.Publishing.Records;
@@ -9,9 +8,7 @@ using RocketAspire.Production.Targets;
 using RocketAspire.Production.Verifying;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Declarations;
-using RocketAspire.Tool.Mcp;
 using RocketAspire.Tool.Operations;
-using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -43,10 +40,7 @@ internal static class DeploymentCommands
         await using var session = new ClusterSession(options) { Name = deployment.Folder.Path };
         var verification = new Verification(deployment, options, CompareAsync);
         var findings = await verification.RunAsync(host.Errors.WriteLine, token);
-        if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
-        else
-            foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());
-        return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
+        return CheckCommands.Report(findings, "verify", host, asJson);
 
         async Task<List<string>> CompareAsync(OperationContext cluster, string path, DeclarationSet file)
         {
@@ -128,17 +122,11 @@ internal static class DeploymentCommands
 
     public static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
 
-    public static Option<string?> With() => new("--with")
-    {
-        Description = "The command that reaches the deployment (default: ssh root@{host}, docker compose or kubectl)",
-        HelpName = "COMMAND",
-    };
+    public static Option<string?> With() =>
+        TextOption.Of("--with", "COMMAND", "The command that reaches the deployment (default: ssh root@{host}, docker compose or kubectl)");
 
-    public static Option<string?> Prefix() => new("--prefix")
-    {
-        Description = "The PREFIX of install.sh on the hosts; {host} is the address",
-        HelpName = "DIR",
-    };
+    public static Option<string?> Prefix() =>
+        TextOption.Of("--prefix", "DIR", "The PREFIX of install.sh on the hosts; {host} is the address");
 
     private static IEnumerable<string> NodesOf(ClusterRecord record, string[] named, bool all)
     {

@@ -10,7 +10,7 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-internal sealed class DrillCommand
+internal sealed class DrillCommand(ToolHost host, ConnectionOptions connection, Option<string> output)
 {
     private static readonly TimeSpan LocalStartLimit = TimeSpan.FromMinutes(1);
 
@@ -25,12 +25,6 @@ internal sealed class DrillCommand
     private readonly Option<string?> _group = new("--broker") { Description = "The broker group (default: the first)", HelpName = "GROUP" };
     private readonly Option<bool> _yes = new("--yes") { Description = "Stop a node of the published cluster without asking" };
     private readonly RestartOptions _restart = new();
-    private readonly ToolHost _host;
-    private readonly ConnectionOptions _connection;
-    private readonly Option<string> _output;
-
-    private DrillCommand(ToolHost host, ConnectionOptions connection, Option<string> output) =>
-        (_host, _connection, _output) = (host, connection, output);
 
     public static Command Create(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
@@ -55,7 +49,7 @@ internal sealed class DrillCommand
         if (folder is null && line.GetValue(_topology) is null)
             throw ToolException.WrongArgument("name the folder of a published cluster, or try a local one with --topology dledger");
         List<Option> local = [_topology, _behaveLike];
-        List<Option> shared = [_group, _yes, _output];
+        List<Option> shared = [_group, _yes, output];
         var given = line.CommandResult.Command.Options.Except(shared).Where(option => line.GetResult(option) is { Implicit: false });
         if (folder is not null && given.Intersect(local).FirstOrDefault() is { } ofLocal)
             throw ToolException.WrongArgument($"{ofLocal.Name} is for a local cluster, so leave out either it or the folder");
@@ -69,15 +63,15 @@ internal sealed class DrillCommand
         List<GivenSetting> given = [Given("port-offset", "auto"), Given("console", "false"), Given("proxy", "false")];
         foreach (var option in (Option<string?>[])[_topology, _behaveLike])
             if (line.GetValue(option) is { } value) given.Add(Given(option.Name[2..], value));
-        return ToolCluster.UseAsync(_host, RocketMQSettings.Read(given), isVerbose: false, DrillAsync, token);
+        return ToolCluster.UseAsync(host, RocketMQSettings.Read(given), isVerbose: false, DrillAsync, token);
 
         async Task<int> DrillAsync(ToolCluster cluster)
         {
             // The nodes warn of the outage that the drill causes.
             cluster.Warnings.KeepOnlyErrors();
             var group = GroupOf(line, cluster.Topology.Brokers.Select(static node => node.BrokerName));
-            await using var connection = new RocketMQConnection(LocalPlan.ClientOf(cluster.Nodes));
-            var drill = new FailoverDrill(connection, new LocalDrillNodes(cluster.Nodes, group), LocalStartLimit, Say);
+            await using var client = new RocketMQConnection(LocalPlan.ClientOf(cluster.Nodes));
+            var drill = new FailoverDrill(client, new LocalDrillNodes(cluster.Nodes, group), LocalStartLimit, Say);
             return await ReportAsync(line, drill, token);
         }
 
@@ -89,18 +83,15 @@ internal sealed class DrillCommand
         using var deployment = _restart.Open(line, folder);
         var settings = _restart.Read(line, deployment);
         var group = GroupOf(line, deployment.Record.Active.Select(static node => node.Group).OfType<string>());
-        var options = await DeploymentConnection.OptionsAsync(deployment, _connection.Read(line), _host, token);
-        var cluster = await RunningCluster.LookAsync(deployment, options, token);
-        await using (cluster)
-        {
-            var leader = LeaderOf(cluster, group);
-            var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Name).ToList();
-            if (silent.Count > 0) Say($"these nodes don't answer already: {string.Join(", ", silent)}");
-            if (!line.GetValue(_yes)) await ConfirmAsync(leader, token);
-            await deployment.PrepareAsync(token);
-            var nodes = new DeployedDrillNodes(deployment, cluster, group, settings, Say);
-            return await ReportAsync(line, new(cluster.Connection, nodes, settings.Limit, Say), token);
-        }
+        var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        var leader = LeaderOf(cluster, group);
+        var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Name).ToList();
+        if (silent.Count > 0) Say($"these nodes don't answer already: {string.Join(", ", silent)}");
+        if (!line.GetValue(_yes)) await ConfirmAsync(leader, token);
+        await deployment.PrepareAsync(token);
+        var nodes = new DeployedDrillNodes(deployment, cluster, group, settings, Say);
+        return await ReportAsync(line, new(cluster.Connection, nodes, settings.Limit, Say), token);
     }
 
     /// <summary>A node that runs with other files would come back changed, and one that was started by hand wouldn't stop.</summary>
@@ -130,7 +121,7 @@ internal sealed class DrillCommand
         var group = leader.Node.Group;
         var question = $"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
             + "master, sends of your services to it fail. Continue?";
-        if (await _host.ConfirmAsync(question, token)) return;
+        if (await host.ConfirmAsync(question, token)) return;
         throw NotMeasured("no node was stopped; answer y, or pass --yes");
     }
 
@@ -151,19 +142,19 @@ internal sealed class DrillCommand
             throw;
         }
 
-        if (line.GetValue(_output) == RootCommands.Json)
+        if (line.GetValue(output) == RootCommands.Json)
         {
             var facts = new AnswerFacts(verdict.Conclusion);
             foreach (var (name, value) in verdict.Values) facts.With(name, value);
-            _host.Output.WriteLine(JsonText.Of(facts));
+            host.Output.WriteLine(JsonText.Of(facts));
         }
         else
         {
-            foreach (var text in verdict.Lines) _host.Output.WriteLine(text);
+            foreach (var text in verdict.Lines) host.Output.WriteLine(text);
         }
 
         return verdict.IsPassed ? ToolExit.Success : ToolExit.Failed;
     }
 
-    private void Say(string text) => DeploymentCommands.Say(_host.Errors, text);
+    private void Say(string text) => DeploymentCommands.Say(host.Errors, text);
 }

@@ -20,24 +20,18 @@ internal static class McpCommand
             var tools = new ClusterTools(connection.Read(line).Resolve(host), line.GetValue(allowChanges), host.Time);
             var version = Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
             var (input, output) = host.OpenStreams();
-            var transport = new StreamServerTransport(input, output, "rocketmq");
-            await using (transport)
+            await using var transport = new StreamServerTransport(input, output, "rocketmq");
+            await using var server = McpServer.Create(transport, tools.ToServerOptions(version.Split('+')[0]));
+            try
             {
-                var server = McpServer.Create(transport, tools.ToServerOptions(version.Split('+')[0]));
-                await using (server)
-                {
-                    try
-                    {
-                        await server.RunAsync(cancellationToken);
-                    }
-                    catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-                    {
-                        // The assistant ends its server by a signal.
-                    }
-
-                    return ToolExit.Success;
-                }
+                await server.RunAsync(cancellationToken);
             }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                // The assistant ends its server by a signal.
+            }
+
+            return ToolExit.Success;
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine.Completions;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
 
@@ -23,8 +24,7 @@ internal static class NameCompletion
             return names.Where(name => !name.StartsWith('-') && name.StartsWith(context.WordToComplete, StringComparison.OrdinalIgnoreCase))
                 .Select(static name => new CompletionItem(name));
         }
-        catch (Exception e) when (e is ToolException or RocketMQException or OperationCanceledException
-            or RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+        catch (Exception e) when (Failures.IsCluster(e) || e is ToolException or OperationCanceledException)
         {
             return [];
         }

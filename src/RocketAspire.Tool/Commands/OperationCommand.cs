@@ -8,24 +8,12 @@ using RocketAspire.Tool.Output;
 namespace RocketAspire.Tool.Commands;
 
 /// <summary>Makes a command of an operation: its inputs become arguments and options.</summary>
-internal sealed class OperationCommand
+internal sealed class OperationCommand(ToolHost host, Operation operation, ConnectionOptions connection, Option<string> output)
 {
     private static readonly TimeSpan ReaderInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly ToolHost _host;
-    private readonly Operation _operation;
-    private readonly ConnectionOptions _connection;
-    private readonly Option<string> _output;
     private readonly List<(Input Input, Func<ParseResult, IReadOnlyList<string>> Read)> _values = [];
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show what would change, and which messages are lost or repeated" };
-
-    private OperationCommand(ToolHost host, Operation operation, ConnectionOptions connection, Option<string> output)
-    {
-        _host = host;
-        _operation = operation;
-        _connection = connection;
-        _output = output;
-    }
 
     public static Command Create(ToolHost host, Operation operation, ConnectionOptions connection, Option<string> output)
     {
@@ -103,55 +91,52 @@ internal sealed class OperationCommand
     private void Complete(List<Func<CompletionContext, IEnumerable<CompletionItem>>> sources, Input input)
     {
         if (input.Choices.Count > 0) sources.Add(_ => input.Choices.Select(static choice => new CompletionItem(choice)));
-        else if (input.Subject != InputSubject.Other && !input.IsNew) sources.Add(NameCompletion.Of(_host, _connection, input.Subject));
+        else if (input.Subject != InputSubject.Other && !input.IsNew) sources.Add(NameCompletion.Of(host, connection, input.Subject));
     }
 
     private async Task<int> RunAsync(ParseResult line, CancellationToken cancellationToken)
     {
         var given = new InputValues(_values.ToDictionary(static one => one.Input.Name, one => one.Read(line), StringComparer.Ordinal));
-        given.Check(_operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name, readsInput: true);
-        var chosen = _connection.Read(line).Resolve(_host);
-        var account = chosen.Options.Credentials ?? _operation.DefaultAccount?.Invoke(given);
-        var session = (chosen with { Options = chosen.Options with { Credentials = account } }).Open();
-        await using (session)
+        given.Check(operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name, readsInput: true);
+        var chosen = connection.Read(line).Resolve(host);
+        var account = chosen.Options.Credentials ?? operation.DefaultAccount?.Invoke(given);
+        await using var session = (chosen with { Options = chosen.Options with { Credentials = account } }).Open();
+        session.GapFound += (node, reason) => Warn($"{node} {Fails(reason)}, so its part is missing: {ClusterSession.TextOf(reason)}");
+        session.NoteFound += Warn;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (operation.IsEndless) _ = EndWithReaderAsync(stop);
+        var call = new OperationCall(session, given, host, stop.Token);
+        var isDry = operation.IsChange && line.GetValue(_dryRun);
+        try
         {
-            session.GapFound += (node, reason) => Warn($"{node} {Fails(reason)}, so its part is missing: {ClusterSession.TextOf(reason)}");
-            session.NoteFound += Warn;
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            if (_operation.IsEndless) _ = EndWithReaderAsync(stop);
-            var call = new OperationCall(session, given, _host, stop.Token);
-            var isDry = _operation.IsChange && line.GetValue(_dryRun);
-            try
-            {
-                var answer = await call.RunAsync(_operation, isDry);
-                if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
-                // The table's own sentence would say that there is nothing.
-                if (!call.IsComplete && answer is AnswerTable { Rows.Count: 0 } empty)
-                    answer = new AnswerTable("the list is unknown, because a node's part is missing", [.. empty.Columns]);
-                await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token);
-            }
-            catch (OperationCanceledException) when (_operation.IsEndless && stop.IsCancellationRequested)
-            {
-                return ToolExit.Success;
-            }
-            finally
-            {
-                await stop.CancelAsync();
-            }
-
-            return call.IsComplete ? session.ExitCode : ToolExit.Unreachable;
+            var answer = await call.RunAsync(operation, isDry);
+            if (operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
+            // The table's own sentence would say that there is nothing.
+            if (!call.IsComplete && answer is AnswerTable { Rows.Count: 0 } empty)
+                answer = new AnswerTable("the list is unknown, because a node's part is missing", [.. empty.Columns]);
+            await new AnswerWriter(host, asJson: line.GetValue(output) == RootCommands.Json).WriteAsync(answer, stop.Token);
         }
+        catch (OperationCanceledException) when (operation.IsEndless && stop.IsCancellationRequested)
+        {
+            return ToolExit.Success;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        return call.IsComplete ? session.ExitCode : ToolExit.Unreachable;
     }
 
     private static string Fails(Exception reason) => reason is RocketMQResponseException ? "refuses" : "doesn't answer";
 
-    private void Warn(string text) => _host.Errors.WriteLine("rocketmq: " + CellText.OneLine(text));
+    private void Warn(string text) => host.Errors.WriteLine("rocketmq: " + CellText.OneLine(text));
 
     /// <summary>Ends the command when the reader of its output has ended, also while there is nothing to write.</summary>
     private async Task EndWithReaderAsync(CancellationTokenSource stop)
     {
         var token = stop.Token;
-        while (!_host.IsOutputClosed()) await Task.Delay(ReaderInterval, token);
+        while (!host.IsOutputClosed()) await Task.Delay(ReaderInterval, token);
         await stop.CancelAsync();
     }
 

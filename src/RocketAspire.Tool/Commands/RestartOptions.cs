@@ -15,17 +15,13 @@ internal sealed class RestartOptions
         Description = "Send producers to the other groups while one restarts; this moves sharding keys on topics not marked as ordered",
     };
 
-    private readonly Option<string?> _poll = new("--route-poll")
-    {
-        Description = "How long clients keep a route; the command waits for that between groups (default: 30s, with a proxy 50s)",
-        HelpName = "TIME",
-    };
+    private readonly Option<string?> _poll = TextOption.Of(
+        "--route-poll",
+        "TIME",
+        "How long clients keep a route; the command waits for that between groups (default: 30s, with a proxy 50s)");
 
-    private readonly Option<string?> _wait = new("--wait")
-    {
-        Description = "How long a node may take to restart, and then to catch up (default: 10m)",
-        HelpName = "TIME",
-    };
+    private readonly Option<string?> _wait =
+        TextOption.Of("--wait", "TIME", "How long a node may take to restart, and then to catch up (default: 10m)");
 
     private readonly Option<string?> _with = DeploymentCommands.With();
 

@@ -7,24 +7,14 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
-internal sealed class UpCommand
+internal sealed class UpCommand(ToolHost host, Option<string> output, SettingOptions settings)
 {
-    private readonly SettingOptions _settings;
     private readonly Option<bool> _verbose = new("--verbose") { Description = "Show what the nodes log, not only their warnings" };
-    private readonly Option<string> _output;
-    private readonly ToolHost _host;
-
-    private UpCommand(ToolHost host, Option<string> output, Command command)
-    {
-        _settings = new SettingOptions(command, ToolCommands.Up);
-        _host = host;
-        _output = output;
-    }
 
     public static Command Create(ToolHost host, Option<string> output)
     {
         var command = new Command("up", "Starts a local cluster and runs it until Ctrl+C");
-        var up = new UpCommand(host, output, command);
+        var up = new UpCommand(host, output, new(command, ToolCommands.Up));
         command.Options.Add(up._verbose);
         command.Options.Add(output);
         command.SetAction(up.RunAsync);
@@ -35,7 +25,7 @@ internal sealed class UpCommand
     {
         try
         {
-            return await ToolCluster.UseAsync(_host, _settings.Read(line), line.GetValue(_verbose), ServeAsync, cancellationToken);
+            return await ToolCluster.UseAsync(host, settings.Read(line), line.GetValue(_verbose), ServeAsync, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -45,10 +35,10 @@ internal sealed class UpCommand
         async Task<int> ServeAsync(ToolCluster cluster)
         {
             // Users feel the time since the start of the process.
-            var answer = Describe(cluster.Topology, cluster.Folder, cluster.HasProxy, Stopwatch.GetElapsedTime(_host.StartedAt));
-            await AnswerAsync(answer, cluster.Console, line.GetValue(_output) == RootCommands.Json, cancellationToken);
-            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology));
-            return await cluster.WatchAsync(_host.Errors, cancellationToken) is { } failure
+            var answer = Describe(cluster.Topology, cluster.Folder, cluster.HasProxy, Stopwatch.GetElapsedTime(host.StartedAt));
+            await AnswerAsync(answer, cluster.Console, line.GetValue(output) == RootCommands.Json, cancellationToken);
+            if (host.IsTerminal) await host.Errors.WriteLineAsync(NextStep(cluster.Topology));
+            return await cluster.WatchAsync(host.Errors, cancellationToken) is { } failure
                 ? throw new ToolException(ToolExit.Failed, failure)
                 : ToolExit.Success;
         }
@@ -59,13 +49,13 @@ internal sealed class UpCommand
     /// </summary>
     private async Task AnswerAsync(AnswerFacts answer, ConsoleProcess? console, bool asJson, CancellationToken cancellationToken)
     {
-        var writer = new AnswerWriter(_host, asJson);
+        var writer = new AnswerWriter(host, asJson);
         if (!asJson) await writer.WriteAsync(answer, cancellationToken);
         var url = console is null ? null : await console.WaitAsync(cancellationToken);
-        if (console is not null && url is null) _host.Errors.WriteLine("console: it has not started, so the cluster runs without it");
+        if (console is not null && url is null) host.Errors.WriteLine("console: it has not started, so the cluster runs without it");
         if (asJson) await writer.WriteAsync(answer.With("console", url), cancellationToken);
-        else if (url is not null) _host.Output.WriteLine("console: " + url);
-        await _host.Output.FlushAsync(cancellationToken);
+        else if (url is not null) host.Output.WriteLine("console: " + url);
+        await host.Output.FlushAsync(cancellationToken);
     }
 
     private static AnswerFacts Describe(ClusterTopology topology, LocalFolder folder, bool hasProxy, TimeSpan took)

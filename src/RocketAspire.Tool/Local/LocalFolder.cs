@@ -4,20 +4,12 @@ using RocketAspire.Platform;
 namespace RocketAspire.Tool.Local;
 
 /// <summary>Where a local cluster has its data: a temporary folder that goes with it, or the user's, which stays.</summary>
-internal sealed class LocalFolder : IDisposable
+/// <param name="held">The temporary folder, or the lock on the user's.</param>
+internal sealed class LocalFolder(string path, IDisposable held) : IDisposable
 {
-    // The temporary folder, or the lock on the user's.
-    private readonly IDisposable _held;
+    public string Path => path;
 
-    private LocalFolder(string path, IDisposable held)
-    {
-        Path = path;
-        _held = held;
-    }
-
-    public string Path { get; }
-
-    public bool IsKept => _held is FolderLock;
+    public bool IsKept => held is FolderLock;
 
     /// <summary>Whether the data is still there after the run, as that of a temporary folder is after a failed internal check.</summary>
     public bool Stays => IsKept || ScratchFolder.HasFailure(Path);
@@ -36,5 +28,5 @@ internal sealed class LocalFolder : IDisposable
         return new LocalFolder(path, held);
     }
 
-    public void Dispose() => _held.Dispose();
+    public void Dispose() => held.Dispose();
 }

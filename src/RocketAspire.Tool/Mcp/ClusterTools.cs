@@ -62,14 +62,11 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
         try
         {
             var values = ToolSchema.Read(operation, request.Arguments);
-            var session = (cluster with { Expect = [.. cluster.Expect, .. values.Find(ToolSchema.Expect.Name)] }).Open();
-            await using (session)
-            {
-                var call = new OperationCall(session, values, null, cancellationToken);
-                return operation.IsChange
-                    ? await ChangeAsync(operation, call, request)
-                    : Result(Text(await call.RunAsync(operation), session));
-            }
+            await using var session = (cluster with { Expect = [.. cluster.Expect, .. values.Find(ToolSchema.Expect.Name)] }).Open();
+            var call = new OperationCall(session, values, null, cancellationToken);
+            return operation.IsChange
+                ? await ChangeAsync(operation, call, request)
+                : Result(Text(await call.RunAsync(operation), session));
         }
         catch (Exception e) when (FailureText.Of(e) is not null)
         {

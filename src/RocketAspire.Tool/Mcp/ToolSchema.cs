@@ -74,8 +74,6 @@ internal static class ToolSchema
     private static string Text(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString()!,
-        JsonValueKind.True => "true",
-        JsonValueKind.False => "false",
         // A body may be given as an object instead of as its text.
         _ => value.GetRawText(),
     };

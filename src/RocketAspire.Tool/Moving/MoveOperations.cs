@@ -129,26 +129,23 @@ internal static class MoveOperations
     private static async Task<IAnswer> CopyAsync(OperationCall call, bool isDry)
     {
         var (topic, toTopic) = (call.Need(Topic), call.Get(ToTopic) ?? call.Need(Topic));
-        var session = OpenTarget(call);
-        await using (session)
-        {
-            session.GapFound += (_, reason) => call.Note($"in the target {session.Name}: {ClusterSession.TextOf(reason)}");
-            var target = new OperationCall(session, call.Values, call.Host, call.Token);
-            var export = await TopicExport.OpenAsync(call, topic);
-            var writer = await OpenAsync(target, toTopic);
-            // Two lists of name servers may lead to the same brokers.
-            var brokers = await Task.WhenAll(call.Admin.Brokers.ListAsync(call.Token), target.Admin.Brokers.ListAsync(call.Token));
-            if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
-                throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
-            var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
-            var messages = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token)
-                .Select(read => MovedMessage.Of(read, export.Position));
-            var move = new MessageMove(call, writer, pace, export.Position.ToOption);
-            var answer = await (isDry
-                ? move.CountAsync(messages, count => $"would copy {count} messages to {where}")
-                : move.RunAsync(messages, count => $"copied {count} messages to {where}"));
-            return answer.With("sourceBrokers", export.Brokers);
-        }
+        await using var session = OpenTarget(call);
+        session.GapFound += (_, reason) => call.Note($"in the target {session.Name}: {ClusterSession.TextOf(reason)}");
+        var target = new OperationCall(session, call.Values, call.Host, call.Token);
+        var export = await TopicExport.OpenAsync(call, topic);
+        var writer = await OpenAsync(target, toTopic);
+        // Two lists of name servers may lead to the same brokers.
+        var brokers = await Task.WhenAll(call.Admin.Brokers.ListAsync(call.Token), target.Admin.Brokers.ListAsync(call.Token));
+        if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
+            throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
+        var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
+        var messages = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token)
+            .Select(read => MovedMessage.Of(read, export.Position));
+        var move = new MessageMove(call, writer, pace, export.Position.ToOption);
+        var answer = await (isDry
+            ? move.CountAsync(messages, count => $"would copy {count} messages to {where}")
+            : move.RunAsync(messages, count => $"copied {count} messages to {where}"));
+        return answer.With("sourceBrokers", export.Brokers);
     }
 
     private static ClusterSession OpenTarget(OperationCall call)

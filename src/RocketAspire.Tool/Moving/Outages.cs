@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Tool.Moving;
 
@@ -30,7 +31,6 @@ internal static class Outages
         }
     }
 
-    private static bool IsOutage(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException
-        or RocketMQException { IsTransient: true }
-        or RocketMQResponseException { Code: ResponseCode.SystemBusy or ResponseCode.ServiceNotAvailable };
+    private static bool IsOutage(Exception e) => Failures.IsTransient(e)
+        || e is RocketMQResponseException { Code: ResponseCode.SystemBusy or ResponseCode.ServiceNotAvailable };
 }

@@ -12,7 +12,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Tool.Moving;
 
 /// <summary>Stores many messages in a topic. Batches, compression and the queue of a key follow the rules of the client.</summary>
-internal sealed class TopicWriter
+internal sealed class TopicWriter(OperationContext call, string topic, List<MessageQueue> queues)
 {
     /// <summary>What a broker adds to each message of a batch, and counts against the size of the batch.</summary>
     private const int RecordBytes = 256;
@@ -26,21 +26,12 @@ internal sealed class TopicWriter
 
     private static readonly KeyValuePair<string, string> Wait = new(MessageProperties.Wait, "true");
 
-    private readonly OperationContext _call;
-    private readonly string _topic;
-    private readonly List<MessageQueue> _queues;
-    private readonly List<MessageQueue[]> _brokers;
-    private readonly UniqueKeyGenerator _ids;
+    private readonly List<MessageQueue[]> _brokers = [.. queues.GroupBy(static one => one.BrokerName).Select(Enumerable.ToArray)];
+    private readonly UniqueKeyGenerator _ids = new(call.Connection.Options.Time);
     private readonly ConcurrentDictionary<string, string> _masters = [];
     private long _mostBytes;
     private long _stored;
     private long _uncertain;
-
-    private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues)
-    {
-        (_call, _topic, _queues, _ids) = (call, topic, queues, new(call.Connection.Options.Time));
-        _brokers = [.. queues.GroupBy(static one => one.BrokerName).Select(static same => same.ToArray())];
-    }
 
     /// <summary>The number of messages that brokers have acknowledged, also in a round that has failed.</summary>
     public long Stored => Interlocked.Read(ref _stored);
@@ -49,7 +40,7 @@ internal sealed class TopicWriter
     public long Uncertain => Interlocked.Read(ref _uncertain);
 
     /// <summary>The number of queues decides which one a key gets.</summary>
-    public int QueueCount => _queues.Count;
+    public int QueueCount => queues.Count;
 
     /// <param name="queues">The number of queues that an interrupted command has used; null: any.</param>
     public static async Task<TopicWriter> OpenAsync(OperationContext call, string topic, long? queues)
@@ -59,8 +50,9 @@ internal sealed class TopicWriter
             throw new OperationException(Refusals.InvalidName, topic, "it belongs to RocketMQ itself");
         var route = await Lookup.TopicAsync(call, topic);
         Lookup.OneCluster(route.BrokerDatas.Select(static one => one.Cluster));
-        var writer = new TopicWriter(call, topic, MessageOps.WritableQueues(topic, route));
-        foreach (var queue in writer._queues) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
+        var writable = MessageOps.WritableQueues(topic, route);
+        var writer = new TopicWriter(call, topic, writable);
+        foreach (var queue in writable) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
         if (writer.QueueCount == 0) throw new OperationException(Refusals.NotWritable, topic);
         if (queues is not null && queues != writer.QueueCount)
         {
@@ -108,16 +100,16 @@ internal sealed class TopicWriter
     /// <summary>A message without a key keeps its queue where the target has it. The choice is the same in each run.</summary>
     private MessageQueue QueueOf(MovedMessage message)
     {
-        if (MessageOps.QueueOf(_queues, message.Property(MessageProperties.ShardingKey), message.Property(MessageProperties.LiteTopic))
+        if (MessageOps.QueueOf(queues, message.Property(MessageProperties.ShardingKey), message.Property(MessageProperties.LiteTopic))
             is { } bound)
         {
             return bound;
         }
 
-        if (message.Broker is not { } broker) return _queues[message.QueueId % _queues.Count];
-        var queues = _brokers.Find(one => one[0].BrokerName == broker)
+        if (message.Broker is not { } broker) return queues[message.QueueId % queues.Count];
+        var ofBroker = _brokers.Find(one => one[0].BrokerName == broker)
             ?? _brokers[(JavaString.HashCode(broker) & int.MaxValue) % _brokers.Count];
-        return queues[message.QueueId % queues.Length];
+        return ofBroker[message.QueueId % ofBroker.Length];
     }
 
     private IEnumerable<Parcel[]> Batches(IEnumerable<MovedMessage> messages)
@@ -132,7 +124,7 @@ internal sealed class TopicWriter
             if (message.Property(MessageProperties.UniqKey) is null) properties.Add(new(MessageProperties.UniqKey, _ids.Next()));
             var alone = new OutgoingMessage
             {
-                Topic = _topic,
+                Topic = topic,
                 Id = "",
                 Body = body,
                 Flag = message.Flag,
@@ -175,22 +167,22 @@ internal sealed class TopicWriter
     {
         var (body, at) = (new byte[batch.Sum(static one => one.Alone.BatchBytes)], 0);
         foreach (var one in batch) at += one.Alone.WriteToBatch(body.AsSpan(at));
-        return new() { Topic = _topic, Id = "", Body = body, Properties = [Wait], IsBatch = true };
+        return new() { Topic = topic, Id = "", Body = body, Properties = [Wait], IsBatch = true };
     }
 
     private async Task SendAsync(MessageQueue queue, OutgoingMessage message, int count, CancellationToken stop)
     {
-        var sent = await Outages.OutlastAsync(_call.Connection, async failure =>
+        var sent = await Outages.OutlastAsync(call.Connection, async failure =>
         {
             if (failure is not null)
             {
-                var route = await _call.Admin.GetRouteAsync(_topic, stop);
+                var route = await call.Admin.GetRouteAsync(topic, stop);
                 _masters[queue.BrokerName] = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == queue.BrokerName)?.MasterAddress
                     ?? throw new RocketMQBrokerNotFoundException(queue.BrokerName);
             }
 
             var master = _masters[queue.BrokerName];
-            var request = message.ToRequest(_call.ProducerGroup, queue, _queues.Count, _call.Connection.Options);
+            var request = message.ToRequest(call.ProducerGroup, queue, queues.Count, call.Connection.Options);
             var answer = await AskAsync(master, request, count);
             // Apache 5 fails with an internal error on an empty body, which 4.9 stores.
             if (message.Body.IsEmpty && answer.Code == ResponseCode.SystemError)
@@ -208,7 +200,7 @@ internal sealed class TopicWriter
     {
         try
         {
-            return await _call.Connection.AskAsync(master, request, CancellationToken.None);
+            return await call.Connection.AskAsync(master, request, CancellationToken.None);
         }
         catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException)
         {

@@ -15,13 +15,13 @@ internal static class BrokerOperations
         Inputs.Target("broker", "the broker group, which means all its nodes, or an address ip:port", InputSubject.Broker);
     private static readonly Input<string> Filter = Inputs.Text("filter", "only settings whose name contains this text");
     private static readonly Input<KeyValuePair<string, string>> Settings =
-        Inputs.Pairs("setting", "name=value as in broker.conf; several are possible") with { IsPositional = true, IsRequired = true };
+        Inputs.Pairs("setting", "name=value as in broker.conf; several are possible").AsArgument();
 
     private static readonly Input<string> Writable =
-        Inputs.Choice("state", "on: producers may send to it; off: they use the other brokers", "on", "off") with { IsPositional = true, IsRequired = true };
+        Inputs.Choice("state", "on: producers may send to it; off: they use the other brokers", "on", "off").AsArgument();
 
     private static readonly Input<string> What =
-        Inputs.Choice("what", "queues: those without messages; log: files past their retention time", "queues", "log") with { IsPositional = true, IsRequired = true };
+        Inputs.Choice("what", "queues: those without messages; log: files past their retention time", "queues", "log").AsArgument();
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [

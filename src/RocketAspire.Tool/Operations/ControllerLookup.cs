@@ -1,4 +1,4 @@
-using RocketAspire.Client;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Tool.Operations;
 
@@ -30,8 +30,7 @@ internal static class ControllerLookup
                 if ((await answer).LeaderAddress is { } leader) return leader;
                 isAnyUp = true;
             }
-            catch (Exception e) when (e is RocketMQException
-                or RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+            catch (Exception e) when (Failures.IsCluster(e))
             {
                 failure ??= e;
             }

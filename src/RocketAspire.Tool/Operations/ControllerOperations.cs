@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Output;
 
@@ -10,11 +11,7 @@ internal static class ControllerOperations
     private const string Noun = "controller";
 
     private static readonly Input<KeyValuePair<string, string>> Settings =
-        Inputs.Pairs("setting", "name=value as in the controllers' file; several are possible") with
-        {
-            IsPositional = true,
-            IsRequired = true,
-        };
+        Inputs.Pairs("setting", "name=value as in the controllers' file; several are possible").AsArgument();
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
@@ -47,24 +44,14 @@ internal static class ControllerOperations
         {
             return (await call.Admin.Controllers.GetStatusAsync(address, call.Token), null);
         }
-        catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+        catch (Exception e) when (Failures.IsTransport(e))
         {
             return (null, e);
         }
     }
 
-    private static async Task<IAnswer> ConfigAsync(OperationCall call)
-    {
-        var table = new AnswerTable("none", "controller", "setting", "value");
-        var addresses = await ControllerLookup.AllAsync(call);
-        foreach (var (address, settings) in await call
-            .FromEachAsync(addresses, one => call.Admin.Controllers.GetConfigAsync(one, call.Token)))
-        {
-            foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
-        }
-
-        return table;
-    }
+    private static async Task<IAnswer> ConfigAsync(OperationCall call) => await NameServerOperations.SettingsOfAsync(
+        call, "controller", await ControllerLookup.AllAsync(call), one => call.Admin.Controllers.GetConfigAsync(one, call.Token));
 
     private static async Task<Proposal> SetAsync(OperationCall call)
     {

@@ -98,8 +98,7 @@ internal static class DrainOperation
             + "rocketmq group create GROUP --broker BROKER",
     };
 
-    private static string Some(IEnumerable<string> names) =>
-        string.Join(", ", names.Take(5)) + (names.Count() is > 5 and var all ? $" and {all - 5} more" : "");
+    private static string Some(IEnumerable<string> names) => NameList.Few([.. names], most: 5);
 
     private static async Task<IAnswer> WatchAsync(OperationCall call, string name)
     {

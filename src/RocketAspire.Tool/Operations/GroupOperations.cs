@@ -31,7 +31,7 @@ internal static class GroupOperations
         Inputs.Flag("keep-offsets", "keep offsets, retries and dead letters for a group of the same name");
 
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
-    private static readonly Input<string> Mode = Inputs.Choice("mode", "pull or pop", "pull", "pop") with { IsPositional = true, IsRequired = true };
+    private static readonly Input<string> Mode = Inputs.Choice("mode", "pull or pop", "pull", "pop").AsArgument();
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 
@@ -56,7 +57,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
                 if (await call.Admin.GetRouteAsync(topic, cancellationToken) is { } route)
                     await FollowAsync(route, since, cancellationToken);
             }
-            catch (Exception e) when (IsOutage(e))
+            catch (Exception e) when (Failures.IsTransient(e))
             {
                 // The queues that are known go on.
             }
@@ -81,7 +82,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
                     _ = PullAsync(queues.BrokerName, address, id, start, cancellationToken);
                     if (id == queues.ReadQueueNums - 1) _followed.Add(queues.BrokerName);
                 }
-                catch (Exception e) when (IsOutage(e))
+                catch (Exception e) when (Failures.IsTransient(e))
                 {
                     _known.Remove((queues.BrokerName, id));
                     call.Session.AddGap(queues.BrokerName, e);
@@ -108,7 +109,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
                     }
                     offset = pulled.NextBeginOffset;
                 }
-                catch (Exception e) when (IsOutage(e))
+                catch (Exception e) when (Failures.IsTransient(e))
                 {
                     // Apache's brokers end an idle pull up to 5 s late, so its timeout alone shows no outage.
                     if (e is RemotingTimeoutException && await AnswersAsync(address, queueId, cancellationToken))
@@ -144,7 +145,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
             var route = await call.Admin.GetRouteAsync(topic, cancellationToken);
             return route is null ? null : AddressOf(route, brokerName);
         }
-        catch (Exception e) when (IsOutage(e))
+        catch (Exception e) when (Failures.IsTransient(e))
         {
             return null;
         }
@@ -152,7 +153,4 @@ internal sealed class MessageTail(OperationCall call, string topic)
 
     private static string? AddressOf(TopicRouteData route, string brokerName) =>
         route.BrokerDatas.FirstOrDefault(one => one.BrokerName == brokerName)?.BrokerAddrs.Values.FirstOrDefault();
-
-    private static bool IsOutage(Exception e) =>
-        e is RemotingConnectException or RemotingSendException or RemotingTimeoutException or RocketMQException { IsTransient: true };
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Operations;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
@@ -11,7 +12,7 @@ internal static class NameServerOperations
     private const string Noun = "name-server";
 
     private static readonly Input<KeyValuePair<string, string>> Settings =
-        Inputs.Pairs("setting", "name=value as in namesrv.conf; several are possible") with { IsPositional = true, IsRequired = true };
+        Inputs.Pairs("setting", "name=value as in namesrv.conf; several are possible").AsArgument();
 
     private static readonly Input<string> Space = Inputs.Target("space", "the namespace of the values, such as ORDER_TOPIC_CONFIG");
     private static readonly Input<string> Key = Inputs.Target("key", "the value's name");
@@ -40,7 +41,7 @@ internal static class NameServerOperations
                     info.BrokerAddrTable.Values.Sum(static group => group.BrokerAddrs.Count));
                 isAny = true;
             }
-            catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
+            catch (Exception e) when (Failures.IsTransport(e))
             {
                 call.Session.AddGap(new(address, e));
                 table.Add(address, false, null, null);
@@ -52,15 +53,18 @@ internal static class NameServerOperations
         return table;
     }
 
-    private static async Task<IAnswer> ConfigAsync(OperationCall call)
+    private static Task<IAnswer> ConfigAsync(OperationCall call) =>
+        SettingsOfAsync(call, "nameServer", call.Connection.NameServers, one => call.Admin.NameServers.GetConfigAsync(one, call.Token));
+
+    /// <summary>The settings of name servers or controllers, with their addresses in the first column.</summary>
+    public static async Task<IAnswer> SettingsOfAsync(
+        OperationCall call, string column, IReadOnlyList<string> addresses, Func<string, Task<IReadOnlyDictionary<string, string>>> read)
     {
-        var table = new AnswerTable("none", "nameServer", "setting", "value");
-        foreach (var (address, settings) in await call
-            .FromEachAsync(call.Connection.NameServers, one => call.Admin.NameServers.GetConfigAsync(one, call.Token)))
+        var table = new AnswerTable("none", column, "setting", "value");
+        foreach (var (address, settings) in await call.FromEachAsync(addresses, read))
         {
             foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
         }
-
         return table;
     }
 

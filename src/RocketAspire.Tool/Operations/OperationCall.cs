@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Connections;
@@ -72,8 +73,7 @@ internal sealed record OperationCall : OperationContext
     {
         var answers = addresses.Select(address => (Address: address, Task: askAsync(address))).ToList();
         await ((Task)Task.WhenAll(answers.Select(static one => one.Task))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var silent = answers.FindAll(static one => one.Task.Exception?.InnerException
-            is RemotingConnectException or RemotingSendException or RemotingTimeoutException);
+        var silent = answers.FindAll(static one => one.Task.Exception?.InnerException is { } cause && Failures.IsTransport(cause));
         if (silent.Count == answers.Count) silent.Clear();
         foreach (var (address, task) in silent) Session.AddGap(new(address, task.Exception!.InnerException!));
         return await Task.WhenAll(answers.Except(silent).Select(static async one => (one.Address, await one.Task)));
@@ -92,8 +92,7 @@ internal sealed record OperationCall : OperationContext
             {
                 return (broker, await askAsync(broker), null);
             }
-            catch (Exception e) when (
-                e is RemotingConnectException or RemotingSendException or RemotingTimeoutException or RocketMQResponseException)
+            catch (Exception e) when (Failures.IsTransport(e) || e is RocketMQResponseException)
             {
                 return (broker, default, e);
             }

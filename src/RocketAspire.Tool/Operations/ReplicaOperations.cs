@@ -15,11 +15,7 @@ internal static class ReplicaOperations
         Inputs.Many("broker", "only this broker group; repeat it for several", InputSubject.Broker);
     private static readonly Input<string> Broker = Inputs.Target("broker", "the broker group", InputSubject.Broker);
     private static readonly Input<long?> Replica =
-        Inputs.Number("replica", "the replica's id, as 'controller replicas' lists it", min: 1) with
-        {
-            IsPositional = true,
-            IsRequired = true,
-        };
+        Inputs.Number("replica", "the replica's id, as 'controller replicas' lists it", min: 1).AsArgument();
     private static readonly Input<long?> Replicas =
         Replica with { Description = Replica.Description + "; several are possible", IsList = true };
 

@@ -11,12 +11,8 @@ namespace RocketAspire.Tool.Operations;
 internal static class SendOperation
 {
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
-    private static readonly Input<string> Body = Inputs.Text("body", "the body as text; - or nothing reads standard input") with
-    {
-        IsPositional = true,
-        IsRequired = true,
-        TakesInput = true,
-    };
+    private static readonly Input<string> Body =
+        Inputs.Target("body", "the body as text; - or nothing reads standard input") with { TakesInput = true };
 
     private static readonly Input<string> FromFile = Inputs.Text("file", "send the bytes of this file as the body") with { IsLocal = true };
     private static readonly Input<string> Tag = Inputs.Text("tag", "the tag");

@@ -4,12 +4,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-public sealed class NameServersParameterTests : IDisposable
+public sealed class NameServersParameterTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("compose", "", "namesrv-1:9876;namesrv-2:9877", "for services on its network rocketmq_default")]
     [InlineData("compose", "--host 192.0.2.7", "192.0.2.7:9876;192.0.2.7:9877", "published with the application.")]
@@ -84,7 +80,7 @@ public sealed class NameServersParameterTests : IDisposable
     )
     {
         ParameterResource? parameter = null;
-        await Pipeline.RunAsync(_folder.Path, "publish", args.Split(' ', StringSplitOptions.RemoveEmptyEntries), builder =>
+        await Pipeline.RunAsync(Folder.Path, "publish", args.Split(' ', StringSplitOptions.RemoveEmptyEntries), builder =>
         {
             var cluster = compose(builder);
             parameter = Assert.IsType<ParameterResource>(Assert.Single(cluster.Resource.ConnectionStringExpression.ValueProviders));

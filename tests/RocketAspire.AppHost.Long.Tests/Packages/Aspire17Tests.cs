@@ -4,7 +4,7 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.AppHost.Long.Tests.Packages;
 
 /// <summary>The packages in an AppHost on Aspire 17, which its command line tool builds and runs.</summary>
-public sealed class Aspire17Tests : IDisposable
+public sealed class Aspire17Tests : TemporaryFolderCase
 {
     private const string Version = "17.0.0";
 
@@ -60,19 +60,15 @@ public sealed class Aspire17Tests : IDisposable
             app.ResourceNotifications.TryGetCurrentState(name, out var current) ? current.Snapshot : throw new KeyNotFoundException(name);
         """;
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task An_AppHost_in_the_new_project_form_runs_waiting_services_and_a_failover_and_its_lines_reach_the_terminal()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the test gives the tool a terminal with script of util-linux");
         Programs.Need("script", "it gives the tool a terminal");
         var tool = await Programs.RunAsync(
-            _folder.Path, null, "dotnet", "tool", "install", "Aspire.Cli", "--version", Version, "--tool-path", _folder["cli"]);
+            Folder.Path, null, "dotnet", "tool", "install", "Aspire.Cli", "--version", Version, "--tool-path", Folder["cli"]);
         Assert.SkipWhen(tool.Code != 0, $"Aspire's command line tool {Version} can't be installed: {tool.Output}");
-        await Feed.FillAsync(_folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"]);
+        await Feed.FillAsync(Folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"]);
         new OutsideProject("shop/Shop.csproj", "RocketAspire.Hosting")
         {
             More = $"""
@@ -84,23 +80,23 @@ public sealed class Aspire17Tests : IDisposable
                 <ItemGroup><PackageReference Include="Aspire.Hosting.AppHost" Version="{Version}" /></ItemGroup>
                 """,
             UsesMachineSources = true,
-        }.Write(_folder, Program, "AppHost.cs");
+        }.Write(Folder, Program, "AppHost.cs");
         var environment = new Dictionary<string, string>
         {
-            ["PATH"] = _folder["cli"] + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH"),
-            ["ASPIRE_HOME"] = _folder["aspire"],
+            ["PATH"] = Folder["cli"] + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH"),
+            ["ASPIRE_HOME"] = Folder["aspire"],
             ["ASPIRE_CLI_TELEMETRY_OPTOUT"] = "1",
             ["ASPIRE_VERSION_CHECK_DISABLED"] = "true",
             ["RocketAspirePrecompile"] = "false",
         };
 
         var (_, terminal) = await Programs.RunAsync(
-            _folder["shop"], environment, "script", "-qec", "dotnet run -- --port-offset auto --topolgy single", "/dev/null");
+            Folder["shop"], environment, "script", "-qec", "dotnet run -- --port-offset auto --topolgy single", "/dev/null");
 
-        Assert.True(File.Exists(_folder["shop/result.txt"]), terminal);
+        Assert.True(File.Exists(Folder["shop/result.txt"]), terminal);
         Assert.Equal(
             ["Ok RocketMQ broker", "Paused Unhealthy", "Exited 137 Degraded", "1 stored"],
-            await File.ReadAllLinesAsync(_folder["shop/result.txt"], TestContext.Current.CancellationToken));
+            await File.ReadAllLinesAsync(Folder["shop/result.txt"], TestContext.Current.CancellationToken));
         Assert.Contains("did you mean --topology?", terminal, StringComparison.Ordinal);
         Assert.Contains("rocketmq is ready in ", terminal, StringComparison.Ordinal);
         Assert.Contains(" is killed by the command Kill", terminal, StringComparison.Ordinal);

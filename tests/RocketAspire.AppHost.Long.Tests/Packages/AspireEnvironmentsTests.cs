@@ -9,7 +9,7 @@ namespace RocketAspire.AppHost.Long.Tests.Packages;
 /// An AppHost with the manual's snippets and Aspire's packages for Docker and Kubernetes, which no project of the repository references.
 /// Scripts stand in for docker, kubectl and helm, so the tests check the files and the order of commands, and reach no real target.
 /// </summary>
-public sealed class AspireEnvironmentsTests : IDisposable
+public sealed class AspireEnvironmentsTests : TemporaryFolderCase
 {
     private const string Snippets = "tests/RocketAspire.Docs.Tests/ProductionSnippets.cs";
 
@@ -46,10 +46,6 @@ public sealed class AspireEnvironmentsTests : IDisposable
         esac
         """;
 
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact(Explicit = true)]
     public async Task The_snippets_of_the_manual_publish_and_deploy_with_the_environments_of_Aspire()
     {
@@ -79,8 +75,8 @@ public sealed class AspireEnvironmentsTests : IDisposable
     {
         await RunAsync("docker", "publish");
 
-        Assert.True(File.Exists(_folder["docker/rocketmq/docker-compose.yml"]));
-        var services = File.ReadAllText(_folder["docker/docker-compose.yaml"]);
+        Assert.True(File.Exists(Folder["docker/rocketmq/docker-compose.yml"]));
+        var services = File.ReadAllText(Folder["docker/docker-compose.yaml"]);
         Assert.Contains("5080:8080", services, StringComparison.Ordinal);
         Assert.Contains("unless-stopped", services, StringComparison.Ordinal);
         Assert.Contains("${ROCKETMQ_NAME_SERVERS}", services, StringComparison.Ordinal);
@@ -101,8 +97,8 @@ public sealed class AspireEnvironmentsTests : IDisposable
             $"^docker compose .*--project-name {project} .*up ",
             "^docker compose -p rocketmq .*-deployment-setup -T setup$");
 
-        Assert.Contains("- rocketmq_default", File.ReadAllText(_folder["docker/docker-compose.yaml"]), StringComparison.Ordinal);
-        var variables = File.ReadAllText(_folder["docker/.env.Production"]);
+        Assert.Contains("- rocketmq_default", File.ReadAllText(Folder["docker/docker-compose.yaml"]), StringComparison.Ordinal);
+        var variables = File.ReadAllText(Folder["docker/.env.Production"]);
         Assert.Contains("namesrv-1:9876", variables, StringComparison.Ordinal);
         Assert.Contains(SecretOfApi("docker/rocketmq/.env"), variables, StringComparison.Ordinal);
     }
@@ -111,9 +107,9 @@ public sealed class AspireEnvironmentsTests : IDisposable
     {
         await RunAsync("kubernetes", "publish");
 
-        Assert.True(File.Exists(_folder["kubernetes/rocketmq/kustomization.yaml"]));
-        Assert.True(File.Exists(_folder["kubernetes/Chart.yaml"]));
-        Assert.Contains("/rocketmq/", File.ReadAllLines(_folder["kubernetes/.helmignore"]));
+        Assert.True(File.Exists(Folder["kubernetes/rocketmq/kustomization.yaml"]));
+        Assert.True(File.Exists(Folder["kubernetes/Chart.yaml"]));
+        Assert.Contains("/rocketmq/", File.ReadAllLines(Folder["kubernetes/.helmignore"]));
     }
 
     private async Task DeployToKubernetesAsync()
@@ -129,7 +125,7 @@ public sealed class AspireEnvironmentsTests : IDisposable
             "^helm upgrade --install production .*--namespace shop-production",
             "^kubectl -n rocketmq create -f ");
 
-        var files = Directory.GetFiles(_folder["kubernetes"], "values*.yaml");
+        var files = Directory.GetFiles(Folder["kubernetes"], "values*.yaml");
         var values = string.Concat(files.Select(File.ReadAllText));
         Assert.Contains("namesrv-0.namesrv.rocketmq:9876", values, StringComparison.Ordinal);
         Assert.Contains(SecretOfApi("kubernetes/rocketmq/secrets.env"), values, StringComparison.Ordinal);
@@ -138,17 +134,17 @@ public sealed class AspireEnvironmentsTests : IDisposable
     private string SecretOfApi(string file)
     {
         const string Variable = "ROCKETMQ_SERVICE_API_SECRET=";
-        var line = Assert.Single(File.ReadAllLines(_folder[file]), static one => one.StartsWith(Variable, StringComparison.Ordinal));
+        var line = Assert.Single(File.ReadAllLines(Folder[file]), static one => one.StartsWith(Variable, StringComparison.Ordinal));
         return line[Variable.Length..];
     }
 
     private void WriteStandIns()
     {
         if (OperatingSystem.IsWindows()) return;
-        Directory.CreateDirectory(_folder["programs"]);
+        Directory.CreateDirectory(Folder["programs"]);
         foreach (var name in (string[])["docker", "kubectl", "helm"])
         {
-            var path = _folder["programs/" + name];
+            var path = Folder["programs/" + name];
             File.WriteAllText(path, StandIn + "\n");
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
@@ -158,7 +154,7 @@ public sealed class AspireEnvironmentsTests : IDisposable
     {
         var built = typeof(DistributedApplication).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!;
         var aspire = built.InformationalVersion.Split('+')[0];
-        await Feed.FillAsync(_folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"]);
+        await Feed.FillAsync(Folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"]);
         new OutsideProject("host/Host.csproj", "RocketAspire.Hosting")
         {
             Sdk = $"Aspire.AppHost.Sdk/{aspire}",
@@ -172,10 +168,10 @@ public sealed class AspireEnvironmentsTests : IDisposable
                 </ItemGroup>
                 """,
             UsesMachineSources = true,
-        }.Write(_folder, Program, "AppHost.cs");
+        }.Write(Folder, Program, "AppHost.cs");
 
         var (code, output) = await Programs.RunAsync(
-            _folder["host"], null, "dotnet", "build", "-v", "q", "--nologo", "-p:RocketAspirePrecompile=false");
+            Folder["host"], null, "dotnet", "build", "-v", "q", "--nologo", "-p:RocketAspirePrecompile=false");
         Assert.True(code == 0, output);
     }
 
@@ -183,23 +179,23 @@ public sealed class AspireEnvironmentsTests : IDisposable
     /// <returns>The calls of docker, kubectl and helm.</returns>
     private async Task<string[]> RunAsync(string snippet, string step)
     {
-        var calls = _folder["calls.txt"];
+        var calls = Folder["calls.txt"];
         File.WriteAllText(calls, "");
         var environment = new Dictionary<string, string>
         {
-            ["PATH"] = _folder["programs"] + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH"),
+            ["PATH"] = Folder["programs"] + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH"),
             ["CALLS"] = calls,
-            ["ASPIRE_HOME"] = _folder[snippet + "-home"],
+            ["ASPIRE_HOME"] = Folder[snippet + "-home"],
             ["ASPIRE_CONTAINER_RUNTIME"] = "docker",
             ["ASPIRE_INTERACTIVITY_ENABLED"] = "false",
         };
         string[] args =
         [
-            _folder["host/bin/Debug/net10.0/Host.dll"], "--operation", "publish", "--step", step, "--output-path", _folder[snippet],
+            Folder["host/bin/Debug/net10.0/Host.dll"], "--operation", "publish", "--step", step, "--output-path", Folder[snippet],
             "--environment", "Production", "--Snippet", snippet,
         ];
 
-        var (code, output) = await Programs.RunAsync(_folder["host"], environment, "dotnet", args);
+        var (code, output) = await Programs.RunAsync(Folder["host"], environment, "dotnet", args);
 
         Assert.True(code == 0, output);
         Assert.DoesNotContain("fail:", output, StringComparison.Ordinal);

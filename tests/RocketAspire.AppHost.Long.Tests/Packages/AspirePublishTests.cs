@@ -2,18 +2,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Packages;
 
-public sealed class AspirePublishTests : IDisposable
+public sealed class AspirePublishTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task Publish_do_and_deploy_work_for_an_application_with_a_cluster()
     {
         if ((await Programs.RunAsync(Checkout.Root, null, "dotnet", "tool", "run", "aspire", "--version")).Code != 0)
             Assert.Skip("Aspire's command line tool isn't restored: dotnet tool restore");
-        await OutsideAppHost.BuildAsync(_folder, """
+        await OutsideAppHost.BuildAsync(Folder, """
             var builder = DistributedApplication.CreateBuilder(args);
             var rocketmq = builder.AddRocketMQ("rocketmq");
             builder.AddContainer("shop", "example.com/shop").WithReference(rocketmq).WaitFor(rocketmq);
@@ -26,22 +22,22 @@ public sealed class AspirePublishTests : IDisposable
 
         var steps = await AspireAsync(0, "publish", "--list-steps");
         Assert.Contains("publish-rocketmq", steps, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(_folder["out"]));
+        Assert.False(Directory.Exists(Folder["out"]));
 
         // The second time, its own files are in the way.
         for (var i = 0; i < 2; i++)
         {
-            var published = await AspireAsync(0, "publish", "-o", _folder["out"]);
+            var published = await AspireAsync(0, "publish", "-o", Folder["out"]);
             Assert.Contains("docker compose -f", published, StringComparison.Ordinal);
-            Assert.True(File.Exists(_folder["out/rocketmq/docker-compose.yml"]), published);
-            Assert.True(File.Exists(_folder["out/audit/10.0.0.2/install.sh"]), published);
+            Assert.True(File.Exists(Folder["out/rocketmq/docker-compose.yml"]), published);
+            Assert.True(File.Exists(Folder["out/audit/10.0.0.2/install.sh"]), published);
         }
 
-        await AspireAsync(0, "do", "publish-rocketmq", "-o", _folder["one"], "--", "--publish", "kubernetes");
-        Assert.True(File.Exists(_folder["one/rocketmq/kustomization.yaml"]));
-        Assert.False(Directory.Exists(_folder["one/audit"]));
+        await AspireAsync(0, "do", "publish-rocketmq", "-o", Folder["one"], "--", "--publish", "kubernetes");
+        Assert.True(File.Exists(Folder["one/rocketmq/kustomization.yaml"]));
+        Assert.False(Directory.Exists(Folder["one/audit"]));
 
-        string[] tooFew = ["-o", _folder["none"], "--", "--publish", "hosts", "--hosts", "10.0.0.1"];
+        string[] tooFew = ["-o", Folder["none"], "--", "--publish", "hosts", "--hosts", "10.0.0.1"];
         var refused = await AspireAsync(null, ["publish", .. tooFew]);
         Assert.Contains("--hosts: 1 given, but broker-a has 2 nodes", refused, StringComparison.Ordinal);
         Assert.DoesNotContain("   at RocketAspire.", refused, StringComparison.Ordinal);
@@ -50,7 +46,7 @@ public sealed class AspirePublishTests : IDisposable
         Assert.Contains("can't reach rocketmq", await AspireAsync(null, ["deploy", .. tooFew]), StringComparison.Ordinal);
         var deployed = await AspireAsync(0, ["deploy", .. tooFew, "--Parameters:rocketmq-name-servers", "192.0.2.1:9876"]);
         Assert.Contains("rocketmq isn't published: --hosts: 1 given", deployed, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(_folder["none/rocketmq"]));
+        Assert.False(Directory.Exists(Folder["none/rocketmq"]));
     }
 
     /// <param name="code">The expected exit code; null for any that tells a failure.</param>
@@ -62,7 +58,7 @@ public sealed class AspirePublishTests : IDisposable
         string[] all =
         [
             "tool", "run", "aspire", "--",
-            .. args[..own], "--apphost", _folder["shop/Shop.csproj"], "--no-build", "--non-interactive", "--nologo",
+            .. args[..own], "--apphost", Folder["shop/Shop.csproj"], "--no-build", "--non-interactive", "--nologo",
             .. args[own..],
         ];
         var ended = await Programs.RunAsync(Checkout.Root, environment, "dotnet", all);

@@ -5,23 +5,19 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.AppHost.Long.Tests.Packages;
 
 /// <summary>What most users have: an AppHost of their own on Aspire's SDK, with the package instead of this repository.</summary>
-public sealed class PackedHostingTests : IDisposable
+public sealed class PackedHostingTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task Without_a_precompiler_an_AppHost_runs_the_portable_server_of_the_package()
     {
-        await OutsideAppHost.BuildAsync(_folder, """
+        await OutsideAppHost.BuildAsync(Folder, """
             var builder = DistributedApplication.CreateBuilder(args);
             builder.AddRocketMQ("rocketmq").WithMasterSlave(groups: 2, slavesPerMaster: 1, Replication.Sync);
             builder.Build().Run();
             """, "-p:RocketAspirePrecompilerRid=unknown-x64");
-        await using var host = AppHostProcess.StartProgram(_folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
+        await using var host = AppHostProcess.StartProgram(Folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
         await host.ReadyAsync();
-        var server = _folder[$"packages/rocketaspire.hosting/{Feed.Version}/tools/server"];
+        var server = Folder[$"packages/rocketaspire.hosting/{Feed.Version}/tools/server"];
         Assert.NotEmpty(Signals.ProcessesWith(server));
         Assert.True(AssemblyFile.IsPortable(Path.Combine(server, "RocketAspire.Broker.dll")));
         Assert.Equal(

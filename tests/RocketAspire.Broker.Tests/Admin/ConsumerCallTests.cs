@@ -9,24 +9,23 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
-public sealed class ConsumerCallTests
+public sealed class ConsumerCallTests : BrokerTest
 {
     private const string Group = "consumers";
 
     [Fact]
     public async Task Running_info_is_the_consumers_own_answer()
     {
-        await using var broker = await TestBroker.StartAsync();
-        var consumer = new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, static request =>
+        var consumer = Processor.Of(RequestCode.GetConsumerRunningInfo, static request =>
             request.CreateResponse(0, body: Encoding.UTF8.GetBytes("info for " + request.ExtFields["clientId"]))
         );
-        await JoinAsync(broker, consumer, "c1");
-        var response = await broker.InvokeAsync(
+        await JoinAsync(Broker, consumer, "c1");
+        var response = await Broker.InvokeAsync(
             RequestCode.GetConsumerRunningInfo,
             new GetConsumerRunningInfoRequestHeader(Group, "c1").ToExtFields()
         );
         Assert.Equal((0, "info for c1"), (response.Code, Encoding.UTF8.GetString(response.Body.Span)));
-        response = await broker.InvokeAsync(
+        response = await Broker.InvokeAsync(
             RequestCode.GetConsumerRunningInfo,
             new GetConsumerRunningInfoRequestHeader(Group, "c2").ToExtFields()
         );
@@ -36,16 +35,15 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task A_message_is_consumed_directly_by_the_consumer_that_is_named()
     {
-        await using var broker = await TestBroker.StartAsync();
         RemotingCommand? seen = null;
-        var consumer = new AnsweringProcessor(RequestCode.ConsumeMessageDirectly, request =>
+        var consumer = Processor.Of(RequestCode.ConsumeMessageDirectly, request =>
         {
             seen = request;
             return request.CreateResponse(0, "done", "{}"u8.ToArray());
         });
-        await JoinAsync(broker, consumer, "c1");
-        var sent = await broker.SentAsync("orders", "a");
-        var response = await broker.InvokeAsync(
+        await JoinAsync(Broker, consumer, "c1");
+        var sent = await Broker.SentAsync("orders", "a");
+        var response = await Broker.InvokeAsync(
             RequestCode.ConsumeMessageDirectly,
             new ConsumeMessageDirectlyRequestHeader(Group, "c1", sent.MsgId, null).ToExtFields()
         );
@@ -54,9 +52,9 @@ public sealed class ConsumerCallTests
             ("broker-a", "a"),
             (seen!.ExtFields["brokerName"], TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(seen.Body))))
         );
-        foreach (var id in new[] { "nonsense", MessageId.Create(broker.Node.Address.Host, 3) })
+        foreach (var id in new[] { "nonsense", MessageId.Create(Broker.Node.Address.Host, 3) })
         {
-            response = await broker.InvokeAsync(
+            response = await Broker.InvokeAsync(
                 RequestCode.ConsumeMessageDirectly,
                 new ConsumeMessageDirectlyRequestHeader(Group, "c1", id, null).ToExtFields()
             );
@@ -67,15 +65,14 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task A_consumer_that_hangs_up_is_told_of()
     {
-        await using var broker = await TestBroker.StartAsync();
         RemotingClient? client = null;
-        var consumer = new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, _ =>
+        var consumer = Processor.Of(RequestCode.GetConsumerRunningInfo, _ =>
         {
-            client!.CloseConnection(broker.Address);
+            client!.CloseConnection(Broker.Address);
             return null;
         });
-        client = await JoinAsync(broker, consumer, "c1");
-        var response = await broker.InvokeAsync(
+        client = await JoinAsync(Broker, consumer, "c1");
+        var response = await Broker.InvokeAsync(
             RequestCode.GetConsumerRunningInfo,
             new GetConsumerRunningInfoRequestHeader(Group, "c1").ToExtFields()
         );
@@ -94,18 +91,17 @@ public sealed class ConsumerCallTests
     [InlineData(long.MaxValue, true, 10, 10)]
     public async Task Consumers_are_told_where_to_go_on(long timestamp, bool force, long first, long second)
     {
-        await using var broker = await TestBroker.StartAsync();
         QueueOffsetsBody? told = null;
-        await JoinAsync(broker, new AnsweringProcessor(RequestCode.ResetConsumerClientOffset, request =>
+        await JoinAsync(Broker, Processor.Of(RequestCode.ResetConsumerClientOffset, request =>
         {
             told = QueueOffsetsBody.Decode(request.Body.Span);
             return null;
         }), "c1");
-        await broker.CreateTopicAsync("orders", queues: 2);
-        for (var i = 0; i < 20; i++) await broker.SentAsync("orders", $"m{i}", queueId: i % 2);
-        broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 4);
-        broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 1, 0);
-        var response = await broker.InvokeAsync(
+        await Broker.CreateTopicAsync("orders", queues: 2);
+        for (var i = 0; i < 20; i++) await Broker.SentAsync("orders", $"m{i}", queueId: i % 2);
+        Broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 4);
+        Broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 1, 0);
+        var response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToResetOffset,
             new ResetOffsetRequestHeader("orders", Group, timestamp, force).ToExtFields()
         );
@@ -119,26 +115,25 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task A_reset_needs_a_topic_progress_and_a_connected_consumer()
     {
-        await using var broker = await TestBroker.StartAsync();
         var header = new ResetOffsetRequestHeader("orders", Group, 5, true);
         Assert.Equal((1, "[reset-offset] reset offset failed, no topic in this broker. topic=orders"), await ResetAsync());
-        await broker.CreateTopicAsync("orders", queues: 1);
+        await Broker.CreateTopicAsync("orders", queues: 1);
         Assert.Equal((1, "THe consumer group <consumers> not exist"), await ResetAsync());
         var notOnline = (
             ResponseCode.ConsumerNotOnline,
             "Consumer not online, so can not reset offset, Group: consumers Topic: orders Timestamp: 5"
         );
-        broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 0);
+        Broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 0);
         Assert.Equal(notOnline, await ResetAsync());
 
         // mqadmin sets the offsets itself when it hears this, and a group that is made before its consumers start can be reset.
-        broker.Node.Tables.ConsumerOffsets.RemoveGroup(Group);
-        broker.Node.Tables.Groups.Put(new SubscriptionGroupConfig { GroupName = Group });
+        Broker.Node.Tables.ConsumerOffsets.RemoveGroup(Group);
+        Broker.Node.Tables.Groups.Put(new SubscriptionGroupConfig { GroupName = Group });
         Assert.Equal(notOnline, await ResetAsync());
 
         async Task<(int, string?)> ResetAsync()
         {
-            var response = await broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header.ToExtFields());
+            var response = await Broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header.ToExtFields());
             return (response.Code, response.Remark);
         }
     }
@@ -146,32 +141,31 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task Consumers_tell_where_they_stand_and_who_is_silent_is_left_out()
     {
-        await using var broker = await TestBroker.StartAsync();
         KeyValuePair<MessageQueue, long> place = new(new("orders", "broker-a", 0), 7);
         await JoinAsync(
-            broker,
-            new AnsweringProcessor(RequestCode.GetConsumerStatusFromClient, request =>
+            Broker,
+            Processor.Of(RequestCode.GetConsumerStatusFromClient, request =>
                 request.CreateResponse(0, body: new ConsumerStatusBody([], [place]).Encode(false))
             ),
             "c1"
         );
         await JoinAsync(
-            broker,
-            new AnsweringProcessor(RequestCode.GetConsumerStatusFromClient, static request => request.CreateResponse(1, "no")),
+            Broker,
+            Processor.Of(RequestCode.GetConsumerStatusFromClient, static request => request.CreateResponse(1, "no")),
             "c2"
         );
-        var response = await broker.InvokeAsync(
+        var response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
             new GetConsumerStatusRequestHeader("orders", Group, null).ToExtFields()
         );
         var (clientId, offsets) = Assert.Single(ConsumerStatusBody.Decode(response.Body.Span).Clients);
         Assert.Equal(("c1", place), (clientId, Assert.Single(offsets)));
-        response = await broker.InvokeAsync(
+        response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
             new GetConsumerStatusRequestHeader("orders", Group, "c2").ToExtFields()
         );
         Assert.Empty(ConsumerStatusBody.Decode(response.Body.Span).Clients);
-        response = await broker.InvokeAsync(
+        response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
             new GetConsumerStatusRequestHeader("orders", "absent", null).ToExtFields()
         );
@@ -182,11 +176,10 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task A_consumer_that_pulls_before_its_first_heartbeat_is_asked_for_its_subscriptions()
     {
-        await using var broker = await TestBroker.StartAsync();
-        foreach (var tag in (string[])["a", "b"]) await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
+        foreach (var tag in (string[])["a", "b"]) await Broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
         Assert.True(SubscriptionData.TryBuild("orders", "b", null, out var wanted));
         var asked = 0;
-        var client = broker.NewClient(new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, request =>
+        var client = Broker.NewClient(Processor.Of(RequestCode.GetConsumerRunningInfo, request =>
             {
                 Interlocked.Increment(ref asked);
                 return request.CreateResponse(
@@ -197,9 +190,9 @@ public sealed class ConsumerCallTests
         var pull = TestBroker.PullHeader("orders") with { SysFlag = 0, Subscription = null, SubVersion = 5 };
         foreach (
             var response in await Task.WhenAll(
-                broker.PullAsync(pull, client),
-                broker.PullAsync(pull, client),
-                broker.PullAsync(pull, client)
+                Broker.PullAsync(pull, client),
+                Broker.PullAsync(pull, client),
+                Broker.PullAsync(pull, client)
             )
         )
         {
@@ -210,10 +203,10 @@ public sealed class ConsumerCallTests
         }
 
         Assert.Equal(1, asked);
-        Assert.Equal(ResponseCode.SubscriptionNotLatest, (await broker.PullAsync(pull with { SubVersion = 6 }, client)).Code);
+        Assert.Equal(ResponseCode.SubscriptionNotLatest, (await Broker.PullAsync(pull with { SubVersion = 6 }, client)).Code);
 
         // The answer of another client doesn't count.
-        Assert.Equal(ResponseCode.SubscriptionNotExist, (await broker.PullAsync(pull)).Code);
+        Assert.Equal(ResponseCode.SubscriptionNotExist, (await Broker.PullAsync(pull)).Code);
     }
 
     /// <summary>
@@ -222,12 +215,11 @@ public sealed class ConsumerCallTests
     [Fact]
     public async Task Who_pulls_by_a_newer_subscription_than_its_heartbeat_told_is_asked_for_it()
     {
-        await using var broker = await TestBroker.StartAsync();
-        foreach (var tag in (string[])["a", "b"]) await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
+        foreach (var tag in (string[])["a", "b"]) await Broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
         Assert.True(SubscriptionData.TryBuild("orders", "b", null, out var wanted));
         var client = await JoinAsync(
-            broker,
-            new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, request =>
+            Broker,
+            Processor.Of(RequestCode.GetConsumerRunningInfo, request =>
                 request.CreateResponse(
                     0,
                     body: new ConsumerRunningInfo { Subscriptions = [wanted with { SubVersion = long.MaxValue }] }.Encode(false)
@@ -235,7 +227,7 @@ public sealed class ConsumerCallTests
             ),
             "c1"
         );
-        var response = await broker.PullAsync(
+        var response = await Broker.PullAsync(
             TestBroker.PullHeader("orders") with
             {
                 SysFlag = 0,
@@ -250,7 +242,7 @@ public sealed class ConsumerCallTests
         );
     }
 
-    private static async Task<RemotingClient> JoinAsync(TestBroker broker, AnsweringProcessor consumer, string clientId)
+    private static async Task<RemotingClient> JoinAsync(TestBroker broker, Processor consumer, string clientId)
     {
         var client = broker.NewClient(consumer);
         Assert.Equal(

@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
@@ -15,7 +16,7 @@ public sealed class QueueResetTests
     {
         await using var broker = await StartAsync();
         var told = new List<KeyValuePair<MessageQueue, long>>();
-        var client = broker.NewClient(new AnsweringProcessor(RequestCode.ResetConsumerClientOffset, request =>
+        var client = broker.NewClient(Processor.Of(RequestCode.ResetConsumerClientOffset, request =>
         {
             lock (told) told.AddRange(QueueOffsetsBody.Decode(request.Body.Span).Offsets);
             return null;

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
@@ -138,7 +139,7 @@ public sealed class LiteTopicTests
         await using var broker = await StartBrokerAsync();
         await CreateGroupAsync(broker, (GroupAttributes.LiteModel, "Exclusive"));
         var lost = new TaskCompletionSource<string?>();
-        var told = new AnsweringProcessor(RequestCode.NotifyUnsubscribeLite, request =>
+        var told = Processor.Of(RequestCode.NotifyUnsubscribeLite, request =>
         {
             lost.TrySetResult(request.ExtFields["liteTopic"]);
             return null;

@@ -8,7 +8,7 @@ namespace RocketAspire.Broker.Tests.Popping;
 
 public sealed class AssignmentTests
 {
-    private static readonly string[] Clients = ["c0", "c1", "c2"];
+    private static readonly List<string> Clients = ["c0", "c1", "c2"];
     private static readonly MessageQueue[] Queues =
     [
         .. from broker in new[] { "a", "b" } from id in Enumerable.Range(0, 4) select new MessageQueue("t", broker, id),
@@ -36,7 +36,7 @@ public sealed class AssignmentTests
     [Fact]
     public void More_poppers_than_queues_have_one_each()
     {
-        string[] many = [.. Enumerable.Range(0, 10).Select(static i => $"c{i}")];
+        List<string> many = [.. Enumerable.Range(0, 10).Select(static i => $"c{i}")];
         Assert.Equal("a0", Text(QueueAllocation.AllocateForPop("AVG", "c8", Queues, many, 1)!));
         Assert.Null(QueueAllocation.AllocateForPop("NONE", "c0", Queues, Clients, 1));
     }

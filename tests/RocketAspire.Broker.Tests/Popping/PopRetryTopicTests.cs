@@ -7,7 +7,7 @@ using static RocketAspire.Broker.Tests.Popping.PopClient;
 namespace RocketAspire.Broker.Tests.Popping;
 
 /// <summary>Three groups can have the retry topic <c>%RETRY%billing_eu_Invoices</c>: two that pop, and one that pulls.</summary>
-public sealed class PopRetryTopicTests
+public sealed class PopRetryTopicTests : BrokerTest
 {
     private const string Shared = "%RETRY%billing_eu_Invoices";
     private const string Puller = "billing_eu_Invoices";
@@ -17,52 +17,48 @@ public sealed class PopRetryTopicTests
     [InlineData(true)]
     public async Task Groups_with_the_same_name_of_a_retry_topic_get_only_their_own_retries(bool secondComesLater)
     {
-        await using var broker = await StartAsync();
-        if (!secondComesLater) await broker.CreateGroupAsync("billing_eu");
-        await FailAsync(broker, "billing", "eu_Invoices", secondComesLater ? Shared : "%RETRY%billing+eu_Invoices");
-        await FailAsync(broker, "billing_eu", "Invoices", "%RETRY%billing_eu+Invoices");
+        if (!secondComesLater) await Broker.CreateGroupAsync("billing_eu");
+        await FailAsync(Broker, "billing", "eu_Invoices", secondComesLater ? Shared : "%RETRY%billing+eu_Invoices");
+        await FailAsync(Broker, "billing_eu", "Invoices", "%RETRY%billing_eu+Invoices");
 
-        await GetsOnlyAsync(broker, "billing_eu", "Invoices");
-        await GetsOnlyAsync(broker, "billing", "eu_Invoices");
+        await GetsOnlyAsync(Broker, "billing_eu", "Invoices");
+        await GetsOnlyAsync(Broker, "billing", "eu_Invoices");
     }
 
     [Fact]
     public async Task A_stored_retry_arrives_and_its_next_retry_leaves_a_topic_that_two_groups_read()
     {
-        await using var broker = await StartAsync();
-        await FailAsync(broker, "billing", "eu_Invoices", Shared);
-        await broker.CommittedAsync("billing_eu", Shared, 0, 1);
+        await FailAsync(Broker, "billing", "eu_Invoices", Shared);
+        await Broker.CommittedAsync("billing_eu", Shared, 0, 1);
 
-        await broker.PoppedAsync(PopHeader("eu_Invoices", invisibleMs: 1, group: "billing"), 1);
-        await broker.PassInvisibleTimeAsync();
-        Assert.Single(await broker.PulledAsync("%RETRY%billing+eu_Invoices"));
+        await Broker.PoppedAsync(PopHeader("eu_Invoices", invisibleMs: 1, group: "billing"), 1);
+        await Broker.PassInvisibleTimeAsync();
+        Assert.Single(await Broker.PulledAsync("%RETRY%billing+eu_Invoices"));
 
-        await GetsNothingAsync(broker, "billing_eu", "Invoices");
-        await GetsOnlyAsync(broker, "billing", "eu_Invoices");
+        await GetsNothingAsync(Broker, "billing_eu", "Invoices");
+        await GetsOnlyAsync(Broker, "billing", "eu_Invoices");
     }
 
     [Fact]
     public async Task Deleting_a_topic_keeps_the_retries_of_the_other_one()
     {
-        await using var broker = await StartAsync();
-        await FailAsync(broker, "billing", "eu_Invoices", Shared);
-        await GetsNothingAsync(broker, "billing_eu", "Invoices");
+        await FailAsync(Broker, "billing", "eu_Invoices", Shared);
+        await GetsNothingAsync(Broker, "billing_eu", "Invoices");
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
 
-        await GetsOnlyAsync(broker, "billing", "eu_Invoices");
+        await GetsOnlyAsync(Broker, "billing", "eu_Invoices");
     }
 
     [Fact]
     public async Task Deleting_a_topic_keeps_the_retries_of_another_group_that_has_no_offset_in_them()
     {
-        await using var broker = await StartAsync();
-        await FailAsync(broker, "billing", "eu_Invoices", Shared);
-        broker.Node.Tables.ConsumerOffsets.RemoveTopic(Shared);
+        await FailAsync(Broker, "billing", "eu_Invoices", Shared);
+        Broker.Node.Tables.ConsumerOffsets.RemoveTopic(Shared);
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
 
-        Assert.Equal(1, broker.Store.QueueBounds(Shared, 0).Max);
+        Assert.Equal(1, Broker.Store.QueueBounds(Shared, 0).Max);
     }
 
     [Theory]
@@ -71,18 +67,17 @@ public sealed class PopRetryTopicTests
     [InlineData(TopicNames.MaxGroupLength, true)]
     public async Task Deleting_a_topic_deletes_the_retries_of_a_group_that_was_deleted_with_its_offsets(int nameLength, bool isBack)
     {
-        await using var broker = await StartAsync();
         var group = new string('g', nameLength);
-        await FailAsync(broker, group, "Invoices", PopTopics.StoredRetry("Invoices", group, v2: false));
-        Assert.Empty(broker.Node.Pending.Invisible);
+        await FailAsync(Broker, group, "Invoices", PopTopics.StoredRetry("Invoices", group, v2: false));
+        Assert.Empty(Broker.Node.Pending.Invisible);
         var withOffsets = new DeleteSubscriptionGroupRequestHeader(group, true);
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets.ToExtFields())).Code);
-        if (isBack) await broker.CreateGroupAsync(group);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets.ToExtFields())).Code);
+        if (isBack) await Broker.CreateGroupAsync(group);
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
 
-        await broker.CreateTopicAsync("Invoices");
-        await GetsNothingAsync(broker, group, "Invoices");
+        await Broker.CreateTopicAsync("Invoices");
+        await GetsNothingAsync(Broker, group, "Invoices");
     }
 
     [Theory]
@@ -90,35 +85,33 @@ public sealed class PopRetryTopicTests
     [InlineData(true)]
     public async Task A_popping_group_does_not_get_the_retries_of_a_pulling_one(bool pullerComesLater)
     {
-        await using var broker = await StartAsync();
-        if (!pullerComesLater) await broker.CreateGroupAsync(Puller);
-        await FailAsync(broker, "billing", "eu_Invoices", pullerComesLater ? Shared : "%RETRY%billing+eu_Invoices");
-        await broker.SentAsync(Shared, "sent back", properties: TestBroker.Properties((MessageProperties.RetryTopic, "other")));
+        if (!pullerComesLater) await Broker.CreateGroupAsync(Puller);
+        await FailAsync(Broker, "billing", "eu_Invoices", pullerComesLater ? Shared : "%RETRY%billing+eu_Invoices");
+        await Broker.SentAsync(Shared, "sent back", properties: TestBroker.Properties((MessageProperties.RetryTopic, "other")));
 
-        await GetsOnlyAsync(broker, "billing", "eu_Invoices");
+        await GetsOnlyAsync(Broker, "billing", "eu_Invoices");
     }
 
     [Fact]
     public async Task Groups_whose_names_are_too_long_for_a_retry_topic_get_their_own_retries()
     {
-        await using var broker = await StartAsync();
         string[] groups = ["1".PadLeft(TopicNames.MaxGroupLength, 'g'), "2".PadLeft(TopicNames.MaxGroupLength, 'g')];
-        await broker.SentAsync("Invoices", "again");
+        await Broker.SentAsync("Invoices", "again");
         foreach (var group in groups)
         {
-            await broker.PoppedAsync(PopHeader("Invoices", invisibleMs: 1, group: group), 1);
-            await broker.PassInvisibleTimeAsync();
-            var retry = Assert.Single(await broker.PoppedAsync(PopHeader("Invoices", group: group), 1));
+            await Broker.PoppedAsync(PopHeader("Invoices", invisibleMs: 1, group: group), 1);
+            await Broker.PassInvisibleTimeAsync();
+            var retry = Assert.Single(await Broker.PoppedAsync(PopHeader("Invoices", group: group), 1));
             Assert.Equal(("Invoices", 1), (retry.Record.Topic, retry.Record.ReconsumeTimes));
-            await broker.AckedAsync(retry, group);
+            await Broker.AckedAsync(retry, group);
         }
 
-        Assert.Empty(broker.Node.Pending.Invisible);
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
-        Assert.DoesNotContain(broker.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
+        Assert.Empty(Broker.Node.Pending.Invisible);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.DoesNotContain(Broker.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
     }
 
-    private static async Task<TestBroker> StartAsync()
+    private protected override async Task<TestBroker> StartOwnAsync()
     {
         var broker = await PopTests.StartAsync();
         await broker.CreateTopicAsync("eu_Invoices");

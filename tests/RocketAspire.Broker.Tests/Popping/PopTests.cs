@@ -9,15 +9,14 @@ using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
 
-public sealed class PopTests
+public sealed class PopTests : BrokerTest
 {
     [Fact]
     public async Task Popped_messages_are_invisible_to_others_and_the_answer_tells_their_receipts()
     {
-        await using var broker = await StartAsync();
-        for (var i = 0; i < 5; i++) await broker.SentAsync("orders", $"m{i}", queueId: 1);
+        for (var i = 0; i < 5; i++) await Broker.SentAsync("orders", $"m{i}", queueId: 1);
 
-        var response = await broker.PopAsync(PopHeader("orders", max: 3));
+        var response = await Broker.PopAsync(PopHeader("orders", max: 3));
         Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
         Assert.Equal(
             ("0 1 0", "0 1 0,1,2", "60000", "2"),
@@ -28,60 +27,58 @@ public sealed class PopTests
                 response.ExtFields["restNum"]
             )
         );
-        Assert.Equal($"{broker.NowMs}", response.ExtFields["popTime"]);
+        Assert.Equal($"{Broker.NowMs}", response.ExtFields["popTime"]);
         Assert.InRange(int.Parse(response.ExtFields["reviveQid"]!, null), 0, 7);
         Assert.Null(response.ExtFields["orderCountInfo"]);
         Assert.Equal(["m0", "m1", "m2"], Read(response).Select(static m => m.Text));
 
-        Assert.Equal(["m3", "m4"], (await broker.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
-        var none = await broker.PopAsync(PopHeader("orders"));
+        Assert.Equal(["m3", "m4"], (await Broker.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
+        var none = await Broker.PopAsync(PopHeader("orders"));
         Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE", "0"), (none.Code, none.Remark, none.ExtFields["restNum"]));
     }
 
     [Fact]
     public async Task Acknowledged_messages_move_the_groups_offset_and_never_come_again()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 3);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 3);
-        await broker.AckedAsync(popped[0]);
-        await broker.AckedAsync(popped[2]);
-        await broker.PassInvisibleTimeAsync();
+        await FillAsync(Broker, 3);
+        var popped = await Broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 3);
+        await Broker.AckedAsync(popped[0]);
+        await Broker.AckedAsync(popped[2]);
+        await Broker.PassInvisibleTimeAsync();
 
-        var again = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
+        var again = Assert.Single(await Broker.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal("m1", again.Text);
-        await Eventually.TrueAsync("the group's offset is behind all three", () => broker.OffsetOf("orders") == 3);
-        await broker.AckedAsync(again);
+        await Eventually.TrueAsync("the group's offset is behind all three", () => Broker.OffsetOf("orders") == 3);
+        await Broker.AckedAsync(again);
         await Eventually.TrueAsync("its offset in the retry topic follows", () =>
-            broker.OffsetOf(PopTopics.Retry("orders", Group, false)) == 1
+            Broker.OffsetOf(PopTopics.Retry("orders", Group, false)) == 1
         );
     }
 
     [Fact]
     public async Task What_is_not_acknowledged_in_time_comes_again_from_the_retry_topic_under_its_own_name()
     {
-        await using var broker = await StartAsync();
-        await broker.SentAsync("orders", "m", properties: TestBroker.Properties(("TAGS", "a"), ("own", "x")));
-        var first = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
+        await Broker.SentAsync("orders", "m", properties: TestBroker.Properties(("TAGS", "a"), ("own", "x")));
+        var first = Assert.Single(await Broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
         Assert.Equal(0, first.Record.ReconsumeTimes);
 
-        await broker.PassInvisibleTimeAsync();
-        var second = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
+        await Broker.PassInvisibleTimeAsync();
+        var second = Assert.Single(await Broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 1));
         Assert.Equal(("orders", "m", 1, 1), (second.Record.Topic, second.Text, second.Record.ReconsumeTimes, second.Receipt.Retry));
         var properties = MessageProperties.Parse(second.Record.Properties.Span);
         Assert.Equal(
             ("a", "x", $"{first.Receipt.PopTime}"),
             (properties["TAGS"], properties["own"], properties[MessageProperties.FirstPopTime])
         );
-        Assert.True(broker.Node.Tables.Topics.Find("%RETRY%poppers_orders") is { ReadQueueNums: 1 });
+        Assert.True(Broker.Node.Tables.Topics.Find("%RETRY%poppers_orders") is { ReadQueueNums: 1 });
 
-        await broker.PassInvisibleTimeAsync();
-        var third = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
+        await Broker.PassInvisibleTimeAsync();
+        var third = Assert.Single(await Broker.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal(
             (2, $"{first.Receipt.PopTime}"),
             (third.Record.ReconsumeTimes, MessageProperties.Parse(third.Record.Properties.Span)[MessageProperties.FirstPopTime])
         );
-        await broker.AckedAsync(third);
+        await Broker.AckedAsync(third);
     }
 
     [Fact]
@@ -113,64 +110,61 @@ public sealed class PopTests
     [Fact]
     public async Task A_longer_invisible_time_counts_and_the_old_receipt_no_more()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 2);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 2);
-        var longer = await broker.ChangedAsync(popped[0], 60_000);
-        await broker.PassInvisibleTimeAsync();
+        await FillAsync(Broker, 2);
+        var popped = await Broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 2);
+        var longer = await Broker.ChangedAsync(popped[0], 60_000);
+        await Broker.PassInvisibleTimeAsync();
         Assert.Equal((0L, 60_000L), (longer.Receipt.StartOffset, longer.Receipt.InvisibleTime));
         // The other one comes again, this one doesn't.
-        Assert.Equal("m1", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
-        Assert.Equal(ResponseCode.PollingTimeout, (await broker.PopAsync(PopHeader("orders"))).Code);
-        await Eventually.TrueAsync("the group's offset stays before it", () => broker.OffsetOf("orders") == 0);
+        Assert.Equal("m1", Assert.Single(await Broker.PoppedAsync(PopHeader("orders"), 1)).Text);
+        Assert.Equal(ResponseCode.PollingTimeout, (await Broker.PopAsync(PopHeader("orders"))).Code);
+        await Eventually.TrueAsync("the group's offset stays before it", () => Broker.OffsetOf("orders") == 0);
 
-        await broker.AckedAsync(popped[0]);
-        Assert.Equal(0, broker.OffsetOf("orders"));
-        await broker.AckedAsync(longer);
-        await Eventually.TrueAsync("it is done", () => broker.OffsetOf("orders") == 2);
+        await Broker.AckedAsync(popped[0]);
+        Assert.Equal(0, Broker.OffsetOf("orders"));
+        await Broker.AckedAsync(longer);
+        await Eventually.TrueAsync("it is done", () => Broker.OffsetOf("orders") == 2);
     }
 
     [Fact]
     public async Task Several_are_acknowledged_at_once()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 5);
-        var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 5);
+        await FillAsync(Broker, 5);
+        var popped = await Broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 5);
         var receipt = popped[0].Receipt;
         var body = new BatchAckBody(
             "broker-a",
             [new(Group, "orders", "0", receipt.StartOffset, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 1, 2, 4])]
         );
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
-        await broker.PassInvisibleTimeAsync();
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
+        await Broker.PassInvisibleTimeAsync();
 
-        Assert.Equal("m3", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
+        Assert.Equal("m3", Assert.Single(await Broker.PoppedAsync(PopHeader("orders"), 1)).Text);
         Assert.Equal(
             ResponseCode.NoMessage,
-            (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, """{"brokerName":"broker-a"}"""u8.ToArray())).Code
+            (await Broker.InvokeAsync(RequestCode.BatchAckMessage, null, """{"brokerName":"Broker-a"}"""u8.ToArray())).Code
         );
     }
 
     [Fact]
     public async Task A_filter_lets_only_its_tags_through_and_the_others_count_as_done()
     {
-        await using var broker = await StartAsync();
         for (var i = 0; i < 10; i++)
-            await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("TAGS", i % 5 == 3 ? "wanted" : "other")));
+            await Broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("TAGS", i % 5 == 3 ? "wanted" : "other")));
 
-        var popped = await broker.PoppedAsync(PopHeader("orders") with { Exp = "wanted", ExpType = "TAG" });
+        var popped = await Broker.PoppedAsync(PopHeader("orders") with { Exp = "wanted", ExpType = "TAG" });
         Assert.Equal(["m3", "m8"], popped.Select(static m => m.Text));
         Assert.Equal(0, popped[0].Receipt.StartOffset);
-        foreach (var message in popped) await broker.AckedAsync(message);
-        await Eventually.TrueAsync("the group is through", () => broker.OffsetOf("orders") >= 9);
+        foreach (var message in popped) await Broker.AckedAsync(message);
+        await Eventually.TrueAsync("the group is through", () => Broker.OffsetOf("orders") >= 9);
         Assert.Equal(
             ResponseCode.PollingTimeout,
-            (await broker.PopAsync(PopHeader("orders") with { Exp = "wanted", ExpType = "TAG" })).Code
+            (await Broker.PopAsync(PopHeader("orders") with { Exp = "wanted", ExpType = "TAG" })).Code
         );
-        await Eventually.TrueAsync("past the last one too", () => broker.OffsetOf("orders") == 10);
+        await Eventually.TrueAsync("past the last one too", () => Broker.OffsetOf("orders") == 10);
         Assert.Equal(
             ResponseCode.SubscriptionParseFailed,
-            (await broker.PopAsync(PopHeader("orders") with { Exp = "|| ||", ExpType = "TAG" })).Code
+            (await Broker.PopAsync(PopHeader("orders") with { Exp = "|| ||", ExpType = "TAG" })).Code
         );
     }
 
@@ -187,32 +181,30 @@ public sealed class PopTests
     [Fact]
     public async Task A_new_group_that_wants_the_last_gets_all_of_a_young_queue()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 3);
-        Assert.Equal(3, (await broker.PoppedAsync(PopHeader("orders") with { InitMode = 1 })).Count);
+        await FillAsync(Broker, 3);
+        Assert.Equal(3, (await Broker.PoppedAsync(PopHeader("orders") with { InitMode = 1 })).Count);
     }
 
     [Fact]
     public async Task Each_of_many_consumers_gets_other_messages()
     {
-        await using var broker = await StartAsync();
-        for (var i = 0; i < 400; i++) await broker.SentAsync("orders", $"m{i}", queueId: i % 4);
+        for (var i = 0; i < 400; i++) await Broker.SentAsync("orders", $"m{i}", queueId: i % 4);
         var popped = new System.Collections.Concurrent.ConcurrentBag<Popped>();
         await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(async () =>
         {
-            while (await broker.PopAsync(PopHeader("orders", max: 7)) is { Code: ResponseCode.Success } response)
+            while (await Broker.PopAsync(PopHeader("orders", max: 7)) is { Code: ResponseCode.Success } response)
             {
                 foreach (var message in Read(response))
                 {
                     popped.Add(message);
-                    await broker.AckedAsync(message);
+                    await Broker.AckedAsync(message);
                 }
             }
         })));
 
         Assert.Equal(400, popped.Select(static m => m.Text).Distinct().Count());
         Assert.Equal(400, popped.Count);
-        for (var queue = 0; queue < 4; queue++) await Eventually.TrueAsync("all is done", () => broker.OffsetOf("orders", queue) == 100);
+        for (var queue = 0; queue < 4; queue++) await Eventually.TrueAsync("all is done", () => Broker.OffsetOf("orders", queue) == 100);
     }
 
     [Fact]
@@ -255,26 +247,24 @@ public sealed class PopTests
     [Fact]
     public async Task A_message_that_its_consumer_only_puts_off_counts_no_try()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 2);
-        var popped = await broker.PoppedAsync(PopHeader("orders"));
-        await broker.ChangedAsync(popped[0], Brief, suspend: true);
-        await broker.ChangedAsync(popped[1], Brief);
-        await broker.PassInvisibleTimeAsync();
-        var again = await broker.PoppedAsync(PopHeader("orders"), 2);
+        await FillAsync(Broker, 2);
+        var popped = await Broker.PoppedAsync(PopHeader("orders"));
+        await Broker.ChangedAsync(popped[0], Brief, suspend: true);
+        await Broker.ChangedAsync(popped[1], Brief);
+        await Broker.PassInvisibleTimeAsync();
+        var again = await Broker.PoppedAsync(PopHeader("orders"), 2);
         Assert.Equal([("m0", 0), ("m1", 1)], again.Select(static m => (m.Text, m.Record.ReconsumeTimes)).Order());
     }
 
     [Fact]
     public async Task A_topic_that_comes_again_is_popped_from_its_start()
     {
-        await using var broker = await StartAsync();
-        await FillAsync(broker, 5);
-        await broker.PoppedAsync(PopHeader("orders", max: 3, invisibleMs: 500));
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
-        await broker.CreateTopicAsync("orders");
-        await broker.SentAsync("orders", "new");
-        Assert.Equal(["new"], (await broker.PoppedAsync(PopHeader("orders"), 1)).Select(static m => m.Text));
+        await FillAsync(Broker, 5);
+        await Broker.PoppedAsync(PopHeader("orders", max: 3, invisibleMs: 500));
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        await Broker.CreateTopicAsync("orders");
+        await Broker.SentAsync("orders", "new");
+        Assert.Equal(["new"], (await Broker.PoppedAsync(PopHeader("orders"), 1)).Select(static m => m.Text));
     }
 
     internal static async Task<TestBroker> StartAsync(
@@ -290,4 +280,6 @@ public sealed class PopTests
     {
         for (var i = 0; i < messages; i++) await broker.SentAsync("orders", $"m{i}");
     }
+
+    private protected override Task<TestBroker> StartOwnAsync() => StartAsync();
 }

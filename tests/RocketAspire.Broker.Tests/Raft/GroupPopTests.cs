@@ -27,9 +27,7 @@ public sealed class GroupPopTests
         Assert.Equal(4, popped.Count);
         Assert.Equal(0, (await AckAsync(client, leader, popped[0])).Code);
 
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        var next = await group.LedAsync(term);
+        var next = await group.FailOverAsync(leader);
         Assert.Equal(
             ["m4", "m5"],
             PopClient.Read(await PoppedAsync(client, next, max: 32, invisibleMs: 60_000)).Select(static m => m.Text)

@@ -15,9 +15,7 @@ public sealed class GroupTests
         var sent = await group.SentAsync("a", 20);
         for (var round = 0; round < 2; round++)
         {
-            var term = leader.Broker!.RaftStatus!.Term;
-            await leader.KillAsync();
-            var next = await group.LedAsync(term);
+            var next = await group.FailOverAsync(leader);
             sent.AddRange(await group.SentAsync($"r{round}-", 20));
             await leader.StartAsync();
             leader = next;
@@ -57,9 +55,7 @@ public sealed class GroupTests
         await Eventually.TrueAsync("the wiped node to be a voter", () => wiped.Broker!.RaftStatus!.Member == MemberState.Voter);
 
         // Now its vote is needed.
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        await group.LedAsync(term);
+        await group.FailOverAsync(leader);
         sent.AddRange(await group.SentAsync("b", 5));
         await group.AgreedAsync(sent);
     }
@@ -105,9 +101,7 @@ public sealed class GroupTests
             Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
         await group.AgreedAsync(["a"]);
 
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
         await KnowsAsync(group, leader);
     }
 

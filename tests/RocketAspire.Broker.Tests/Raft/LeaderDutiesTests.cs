@@ -117,9 +117,7 @@ public sealed class LeaderDutiesTests
         var leader = await group.LedAsync();
         var lockedAt = MessageClock.OfTest.GetUtcNow();
         Assert.Equal(1, await LockedAsync(group, leader, "c1"));
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
 
         await using var holder = Consumer(lockedAt);
         await using var former = Consumer(lockedAt.AddMinutes(-2));
@@ -137,9 +135,7 @@ public sealed class LeaderDutiesTests
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
         Assert.Equal(1, await LockedAsync(group, leader, "c1"));
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
 
         var isBusy = true;
         await using var holder = Consumer(MessageClock.OfTest.GetUtcNow(), () => !isBusy);
@@ -167,9 +163,7 @@ public sealed class LeaderDutiesTests
                 (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
             );
         }
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
         Assert.Equal(0, await LockedAsync(group, leader, "c2"));
         await Eventually.TrueAsync("the lock to be granted", async () => await LockedAsync(group, leader, "c2") == 1);
     }
@@ -179,7 +173,7 @@ public sealed class LeaderDutiesTests
     {
         var queue = new ProcessQueueInfo { Locked = lockedAt is not null, LastLockTimestamp = lockedAt?.ToUnixTimeMilliseconds() ?? 0 };
         var info = new ConsumerRunningInfo { Queues = [new(new MessageQueue("T", "broker-a", 0), queue)] };
-        var processor = new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, request =>
+        var processor = Processor.Of(RequestCode.GetConsumerRunningInfo, request =>
             answers?.Invoke() is false ? null : request.CreateResponse(ResponseCode.Success, body: info.Encode(quoteKeys: false))
         );
         return new(new RemotingClientOptions(), NullLoggerFactory.Instance, [processor]);

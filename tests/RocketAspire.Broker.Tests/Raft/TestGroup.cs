@@ -75,6 +75,14 @@ internal sealed class TestGroup : IAsyncDisposable
         return leader!;
     }
 
+    /// <summary>Kills the leader, and returns its successor.</summary>
+    public async Task<GroupNode> FailOverAsync(GroupNode leader)
+    {
+        var term = leader.Broker!.RaftStatus!.Term;
+        await leader.KillAsync();
+        return await LedAsync(term);
+    }
+
     /// <summary>Moves the nodes' clock, and returns when the leader has appended what is due. The commit follows.</summary>
     public async Task AdvanceAsync(long ms)
     {

@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.TestBroker;
 
@@ -18,7 +19,7 @@ public sealed class ReleaseConsumerTests
     {
         await using var broker = await WithOneMessageAsync(release);
         var asked = 0;
-        var client = broker.NewClient(new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, request =>
+        var client = broker.NewClient(Processor.Of(RequestCode.GetConsumerRunningInfo, request =>
         {
             Interlocked.Increment(ref asked);
             return request.CreateResponse(ResponseCode.SystemError);

@@ -274,6 +274,6 @@ public sealed class PlainHaTests : IAsyncDisposable
         foreach (var part in Enumerable.Reverse(_parts)) await part.DisposeAsync();
     }
 
-    private static AnsweringProcessor Answer(int code, string text) =>
-        new(code, request => request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
+    private static Processor Answer(int code, string text) =>
+        Processor.Of(code, request => request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
 }

@@ -77,10 +77,7 @@ public sealed class TimerFailoverTests
         var recall = await SentAsync(group, leader, "taken back", due);
         Assert.Equal(0, (await group.InvokeAsync(leader, RecallTests.Request("T", recall))).Code);
         await Eventually.TrueAsync("all to wait", () => leader.Broker!.Timers.Waiting == 12);
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
         await group.AdvanceAsync(ms: 5999);
         Assert.Equal(["early"], leader.Bodies("T", 0));
         await group.AdvanceAsync(ms: 1);
@@ -100,10 +97,7 @@ public sealed class TimerFailoverTests
         var deletion = RemotingCommand.CreateRequest(RequestCode.DeleteTopicInBroker, new() { { "topic", "T" } });
         Assert.Equal(0, (await group.InvokeAsync(leader, deletion)).Code);
         await SentAsync(group, leader, "new", Now + 3000);
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-
-        leader = await group.LedAsync(term);
+        leader = await group.FailOverAsync(leader);
 
         await group.AdvanceAsync(ms: 3000);
         await Eventually.TrueAsync("the new leader to deliver", () => leader.Bodies("T", 0).Contains("new"));

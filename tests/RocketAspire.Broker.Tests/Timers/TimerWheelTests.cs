@@ -6,121 +6,116 @@ public sealed class TimerWheelTests
 {
     private const long Hour = TimerWheel.WindowMs;
 
+    private readonly TimerWheel _wheel = new();
+
     [Fact]
     public void Messages_come_by_second_and_in_the_order_of_their_queue()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 0);
-        wheel.Add(0, 3000);
-        wheel.Add(1, 2000);
-        wheel.Add(2, 3000 | 1);
-        wheel.Add(3, 2000);
-        Assert.Equal(2000, wheel.NextDue);
-        Assert.Empty(wheel.TakeDue(1999, out _));
-        Assert.Equal([new(1, false), new(3, false)], wheel.TakeDue(5000, out var due));
+        _wheel.Reset(TimerProgress.None, 0, 0);
+        _wheel.Add(0, 3000);
+        _wheel.Add(1, 2000);
+        _wheel.Add(2, 3000 | 1);
+        _wheel.Add(3, 2000);
+        Assert.Equal(2000, _wheel.NextDue);
+        Assert.Empty(_wheel.TakeDue(1999, out _));
+        Assert.Equal([new(1, false), new(3, false)], _wheel.TakeDue(5000, out var due));
         Assert.Equal(2000, due);
-        Assert.Equal(new TimerProgress(2000, 3, 4, 0), wheel.Delivered(2000, 3, 2));
-        Assert.Equal([new(0, false), new(2, true)], wheel.TakeDue(5000, out due));
-        Assert.Equal(new TimerProgress(3000, 2, 4, 4), wheel.Delivered(3000, 2, 2));
-        Assert.Equal((0L, long.MaxValue), (wheel.Waiting, wheel.NextDue));
+        Assert.Equal(new TimerProgress(2000, 3, 4, 0), _wheel.Delivered(2000, 3, 2));
+        Assert.Equal([new(0, false), new(2, true)], _wheel.TakeDue(5000, out due));
+        Assert.Equal(new TimerProgress(3000, 2, 4, 4), _wheel.Delivered(3000, 2, 2));
+        Assert.Equal((0L, long.MaxValue), (_wheel.Waiting, _wheel.NextDue));
     }
 
     [Fact]
     public void What_was_delivered_is_not_taken_again_and_what_came_late_is()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(new TimerProgress(2000, 5, 8, 2), 0, 0);
-        Assert.Equal(2, wheel.Next);
+        _wheel.Reset(new TimerProgress(2000, 5, 8, 2), 0, 0);
+        Assert.Equal(2, _wheel.Next);
         long[] dues = [0, 0, 1000, 2000, 3000, 2000, 2000, 1000, 1000, 2000];
-        for (var offset = 2; offset < dues.Length; offset++) wheel.Add(offset, dues[offset]);
+        for (var offset = 2; offset < dues.Length; offset++) _wheel.Add(offset, dues[offset]);
 
         // 4 is due later, 6 stands behind the last one of its second, 8 and 9 had not been seen.
         var waiting = new List<long>();
-        while (wheel.NextDue != long.MaxValue) waiting.AddRange(wheel.TakeDue(long.MaxValue, out _).Select(static m => m.Offset));
+        while (_wheel.NextDue != long.MaxValue) waiting.AddRange(_wheel.TakeDue(long.MaxValue, out _).Select(static m => m.Offset));
         Assert.Equal([8, 6, 9, 4], waiting);
     }
 
     [Fact]
     public void What_came_after_its_second_does_not_bring_back_what_was_delivered()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 0);
-        wheel.Add(0, 9000);
-        wheel.Add(1, 5000);
-        wheel.TakeDue(5000, out _);
-        wheel.Delivered(5000, 1, 1);
-        wheel.Add(2, 3000);
-        wheel.Add(3, 4000);
-        wheel.TakeDue(5000, out var due);
-        Assert.Equal([false, true, true, false], Covered(wheel.Delivered(due, 2, 1), 9000, 5000, 3000, 4000));
-        wheel.TakeDue(5000, out due);
-        Assert.Equal([false, true, true, true], Covered(wheel.Delivered(due, 3, 1), 9000, 5000, 3000, 4000));
+        _wheel.Reset(TimerProgress.None, 0, 0);
+        _wheel.Add(0, 9000);
+        _wheel.Add(1, 5000);
+        _wheel.TakeDue(5000, out _);
+        _wheel.Delivered(5000, 1, 1);
+        _wheel.Add(2, 3000);
+        _wheel.Add(3, 4000);
+        _wheel.TakeDue(5000, out var due);
+        Assert.Equal([false, true, true, false], Covered(_wheel.Delivered(due, 2, 1), 9000, 5000, 3000, 4000));
+        _wheel.TakeDue(5000, out due);
+        Assert.Equal([false, true, true, true], Covered(_wheel.Delivered(due, 3, 1), 9000, 5000, 3000, 4000));
     }
 
     [Fact]
     public void Progress_from_before_the_clock_was_set_back_does_not_cover_later_messages()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 24 * Hour);
-        wheel.Add(0, 48 * Hour);
-        wheel.Add(1, 24 * Hour);
-        wheel.TakeDue(24 * Hour, out _);
-        wheel.Reset(wheel.Delivered(24 * Hour, 1, 1), 0, 0);
+        _wheel.Reset(TimerProgress.None, 0, 24 * Hour);
+        _wheel.Add(0, 48 * Hour);
+        _wheel.Add(1, 24 * Hour);
+        _wheel.TakeDue(24 * Hour, out _);
+        _wheel.Reset(_wheel.Delivered(24 * Hour, 1, 1), 0, 0);
         long[] dues = [48 * Hour, 24 * Hour, 2 * Hour, 1000];
-        for (var offset = 0; offset < dues.Length; offset++) wheel.Add(offset, dues[offset]);
+        for (var offset = 0; offset < dues.Length; offset++) _wheel.Add(offset, dues[offset]);
 
-        Assert.Equal([new(3, false)], wheel.TakeDue(1000, out _));
-        Assert.Equal([false, true, false, true], Covered(wheel.Delivered(1000, 3, 1), dues));
+        Assert.Equal([new(3, false)], _wheel.TakeDue(1000, out _));
+        Assert.Equal([false, true, false, true], Covered(_wheel.Delivered(1000, 3, 1), dues));
     }
 
     [Fact(DisableParallelization = true)]
     public void A_million_messages_of_one_hour_take_less_than_64_MB()
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 0);
-        for (var offset = 0; offset < 1_000_000; offset++) wheel.Add(offset, (offset * 7919L % 3600) * 1000);
+        _wheel.Reset(TimerProgress.None, 0, 0);
+        for (var offset = 0; offset < 1_000_000; offset++) _wheel.Add(offset, (offset * 7919L % 3600) * 1000);
         var taken = GC.GetTotalMemory(forceFullCollection: true) - before;
         TestContext.Current.TestOutputHelper?.WriteLine($"{taken / 1e6:0.0} MB");
         Assert.InRange(taken, 1, 64_000_000);
-        Assert.Equal(1_000_000, wheel.Waiting);
+        Assert.Equal(1_000_000, _wheel.Waiting);
     }
 
     [Fact]
     public void Only_the_nearest_hour_is_kept_and_the_next_one_is_found_again()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 0);
+        _wheel.Reset(TimerProgress.None, 0, 0);
         long[] dues = [2 * Hour, 1000, (2 * Hour) + 500, 9 * Hour];
-        for (var offset = 0; offset < dues.Length; offset++) wheel.Add(offset, dues[offset]);
-        Assert.Equal((4L, 0L), (wheel.Waiting, wheel.Low));
-        wheel.TakeDue(1000, out _);
-        wheel.Delivered(1000, 1, 1);
-        Assert.Equal(long.MaxValue, wheel.NextDue);
+        for (var offset = 0; offset < dues.Length; offset++) _wheel.Add(offset, dues[offset]);
+        Assert.Equal((4L, 0L), (_wheel.Waiting, _wheel.Low));
+        _wheel.TakeDue(1000, out _);
+        _wheel.Delivered(1000, 1, 1);
+        Assert.Equal(long.MaxValue, _wheel.NextDue);
 
         var now = Hour + (Hour / 2);
-        Assert.True(wheel.NeedsWindow(now));
-        var before = wheel.BeginWindow(now);
-        Assert.Equal([true, false, true, true], dues.Select((due, offset) => wheel.Revisit(offset, due, before)));
-        wheel.EndWindow(0);
-        Assert.False(wheel.NeedsWindow(now));
-        Assert.Equal([new(0, false)], wheel.TakeDue(3 * Hour, out _));
-        wheel.Delivered(2 * Hour, 0, 1);
-        Assert.Equal([new(2, false)], wheel.TakeDue(3 * Hour, out _));
-        Assert.Equal(new TimerProgress((2 * Hour) + 500, 2, 4, 0), wheel.Delivered((2 * Hour) + 500, 2, 1));
-        Assert.Equal(1, wheel.Waiting);
+        Assert.True(_wheel.NeedsWindow(now));
+        var before = _wheel.BeginWindow(now);
+        Assert.Equal([true, false, true, true], dues.Select((due, offset) => _wheel.Revisit(offset, due, before)));
+        _wheel.EndWindow(0);
+        Assert.False(_wheel.NeedsWindow(now));
+        Assert.Equal([new(0, false)], _wheel.TakeDue(3 * Hour, out _));
+        _wheel.Delivered(2 * Hour, 0, 1);
+        Assert.Equal([new(2, false)], _wheel.TakeDue(3 * Hour, out _));
+        Assert.Equal(new TimerProgress((2 * Hour) + 500, 2, 4, 0), _wheel.Delivered((2 * Hour) + 500, 2, 1));
+        Assert.Equal(1, _wheel.Waiting);
     }
 
     [Fact]
     public void What_is_put_back_comes_again()
     {
-        var wheel = new TimerWheel();
-        wheel.Reset(TimerProgress.None, 0, 0);
-        for (var offset = 0; offset < 3; offset++) wheel.Add(offset, 1000 | (offset == 1 ? 1 : 0));
-        var taken = wheel.TakeDue(1000, out var due);
-        wheel.Delivered(due, 0, 1);
-        wheel.PutBack(due, taken[1..]);
-        Assert.Equal([new(1, true), new(2, false)], wheel.TakeDue(1000, out _));
+        _wheel.Reset(TimerProgress.None, 0, 0);
+        for (var offset = 0; offset < 3; offset++) _wheel.Add(offset, 1000 | (offset == 1 ? 1 : 0));
+        var taken = _wheel.TakeDue(1000, out var due);
+        _wheel.Delivered(due, 0, 1);
+        _wheel.PutBack(due, taken[1..]);
+        Assert.Equal([new(1, true), new(2, false)], _wheel.TakeDue(1000, out _));
     }
 
     /// <summary>

@@ -7,14 +7,13 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Integration;
 
 /// <summary>Applications that register services without a host's builder, with payloads, and what their clients share.</summary>
-public sealed class ServiceCollectionTests
+public sealed class ServiceCollectionTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_service_collection_gets_producer_and_handlers_of_payloads_that_share_their_connections()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        var configuration = Configuration(cluster);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        var configuration = Configuration(Cluster);
         var services = new ServiceCollection().AddLogging().AddSingleton<Orders>();
         services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
         services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "parcels"));
@@ -34,11 +33,11 @@ public sealed class ServiceCollectionTests
         var client = Assert.IsType<RocketMQProducer>(producer).Client.ClientId;
         foreach (var group in (string[])["parcels", "invoices"])
         {
-            var members = await cluster.Admin.Groups.GetConnectionsAsync(group, Ct);
+            var members = await Cluster.Admin.Groups.GetConnectionsAsync(group, Ct);
             Assert.Equal([client], members!.Connections.Select(static member => member.ClientId));
             await Eventually.TrueAsync(
                 "the unreadable message to be a dead letter",
-                async () => (await cluster.Admin.GetRouteAsync("%DLQ%" + group, Ct)) is not null);
+                async () => (await Cluster.Admin.GetRouteAsync("%DLQ%" + group, Ct)) is not null);
         }
 
         foreach (var service in hosted) await service.StopAsync(Ct);
@@ -47,8 +46,7 @@ public sealed class ServiceCollectionTests
     [Fact]
     public async Task Two_consumers_of_one_group_and_a_changed_connection_have_clients_of_their_own()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var configuration = Configuration(cluster);
+        var configuration = Configuration(Cluster);
         var services = new ServiceCollection().AddLogging();
         services.AddKeyedRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
         services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
@@ -67,10 +65,9 @@ public sealed class ServiceCollectionTests
     [Fact]
     public async Task A_library_reads_an_applications_settings_and_shares_one_client_among_its_groups()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
         var settings = new RocketMQClientSettings();
-        settings.ReadFrom(Configuration(cluster), "rocketmq");
+        settings.ReadFrom(Configuration(Cluster), "rocketmq");
 
         var producing = settings.Apply(new RocketMQProducerOptions { Group = "library" });
         await using var client = producing.CreateClient();
@@ -88,7 +85,7 @@ public sealed class ServiceCollectionTests
         Assert.Equal("lamp", await received.Task.SoonAsync());
 
         var unknown = new RocketMQClientSettings();
-        unknown.ReadFrom(Configuration(cluster), "rabbitmq");
+        unknown.ReadFrom(Configuration(Cluster), "rabbitmq");
         var problem = Assert.Throws<InvalidOperationException>(() => unknown.Apply(producing));
         Assert.Contains("ConnectionStrings:rabbitmq", problem.Message, StringComparison.Ordinal);
         Assert.Contains("rocketmq, slow", problem.Message, StringComparison.Ordinal);
@@ -99,9 +96,8 @@ public sealed class ServiceCollectionTests
     [Fact]
     public async Task A_service_pauses_a_group_before_its_consumer_has_joined_and_resumes_it()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        var configuration = Configuration(cluster);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        var configuration = Configuration(Cluster);
         var services = new ServiceCollection().AddLogging().AddSingleton<Orders>();
         services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
         services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "parcels"));

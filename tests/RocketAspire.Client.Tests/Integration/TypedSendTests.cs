@@ -1,11 +1,10 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-public sealed class TypedSendTests
+public sealed class TypedSendTests : OnEmbeddedCluster
 {
     private static readonly JsonPayloadSerializer SnakeCase =
         new(new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower });
@@ -16,9 +15,8 @@ public sealed class TypedSendTests
     [InlineData(ServiceLifetime.Scoped, """{"order_number":7}""")]
     public async Task The_producer_of_an_application_writes_with_the_registered_serializer(ServiceLifetime? lifetime, string expected)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var app = new TestApplication(cluster.NameServers);
+        var topic = await Cluster.TopicAsync(1);
+        await using var app = new TestApplication(Cluster.NameServers);
         app.Builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateScopes = true }));
         app.Builder.AddRocketMQProducer("rocketmq");
         if (lifetime is { } life) app.Builder.Services.Add(new(typeof(IPayloadSerializer), static _ => SnakeCase, life));
@@ -28,16 +26,15 @@ public sealed class TypedSendTests
         await producer.SendAsync(topic, new Order(7), Ct);
         await app.Producer.SendAsync(app.Producer.CreateMessage(topic, new Order(7)) with { Tag = "paid" }, Ct);
 
-        var stored = await cluster.ReadAsync(topic, 2);
+        var stored = await Cluster.ReadAsync(topic, 2);
         Assert.Equal([(expected, null), (expected, "paid")], stored.Select(static one => (Received.Text(one), one.Tag)));
     }
 
     [Fact]
     public async Task Bytes_stay_bytes_and_a_message_is_no_payload()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { Serializer = SnakeCase }, Ct);
+        var topic = await Cluster.TopicAsync(1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { Serializer = SnakeCase }, Ct);
         var bytes = "raw"u8.ToArray();
         var message = new RocketMQMessage(topic, bytes);
 
@@ -49,7 +46,7 @@ public sealed class TypedSendTests
         await producer.SendAsync<object>(topic, new ArraySegment<byte>(bytes), Ct);
         await producer.SendAsync(topic, new Order(7), Ct);
 
-        Assert.Equal(["raw", "raw", "raw", "raw", """{"order_number":7}"""], (await cluster.ReadAsync(topic, 5)).Select(Received.Text));
+        Assert.Equal(["raw", "raw", "raw", "raw", """{"order_number":7}"""], (await Cluster.ReadAsync(topic, 5)).Select(Received.Text));
     }
 
     private sealed record Order(int OrderNumber);

@@ -6,22 +6,21 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>Which messages a receiver of Lite topics takes, and what it leaves at the broker.</summary>
-public sealed class LiteReceiverTests
+public sealed class LiteReceiverTests : OnEmbeddedCluster
 {
     private const string Group = "gateways";
 
     [Fact]
     public async Task The_message_that_5_5_0_delivered_after_an_unsubscription_is_given_back()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = RecordedAnswers.RequestOf("left-topic").GetProperty("extFields").GetProperty("topic").GetString()!;
         var (events, settled) = (new ConcurrentQueue<string>(), new ConcurrentQueue<RemotingCommand>());
-        var apache = await cluster.AsApacheAsync(request =>
+        var apache = await Cluster.AsApacheAsync(request =>
         {
             if (request.Code is RequestCode.AckMessage or RequestCode.ChangeMessageInvisibletime) settled.Enqueue(request);
             return request.Code == RequestCode.PopLiteMessage && events.TryDequeue(out var name) ? request.Recorded(name) : null;
         });
-        var receiver = await cluster.JoinAsync(await BindAsync(cluster, topic) with { NameServers = apache, LiteTopics = ["a"] });
+        var receiver = await Cluster.JoinAsync(await BindAsync(Cluster, topic) with { NameServers = apache, LiteTopics = ["a"] });
         await receiver.UnsubscribeLiteAsync("a", Ct);
         await receiver.SubscribeLiteAsync("b", Ct);
         events.Enqueue("left-topic");
@@ -39,10 +38,9 @@ public sealed class LiteReceiverTests
     [InlineData(true)]
     public async Task The_next_member_gets_the_messages_of_a_left_topic_in_order_also_without_retries(bool hidesSettings)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BindAsync(cluster, "Chats") with { LiteTopics = ["a"], MaxReconsumeTimes = 0 };
+        var options = await BindAsync(Cluster, "Chats") with { LiteTopics = ["a"], MaxReconsumeTimes = 0 };
         var returned = 0;
-        var apache = await cluster.AsApacheAsync(request =>
+        var apache = await Cluster.AsApacheAsync(request =>
         {
             if (request.Code == RequestCode.GetSubscriptiongroupConfig && hidesSettings)
                 return request.CreateResponse(ResponseCode.NoPermission);
@@ -58,15 +56,15 @@ public sealed class LiteReceiverTests
                 && LiteSubscriptionsBody.Decode(request.Body.Span).Changes[0].Action != LiteAction.PartialAdd;
             return isRemoval ? request.CreateResponse(ResponseCode.Success) : null;
         });
-        var first = await cluster.JoinAsync(options with { NameServers = apache });
+        var first = await Cluster.JoinAsync(options with { NameServers = apache });
         await first.UnsubscribeLiteAsync("a", Ct);
-        await SendAsync(cluster, "a", "a");
+        await SendAsync(Cluster, "a", "a");
 
         Assert.Empty(await first.ReceiveAsync(2, TimeSpan.Zero, Ct));
         await first.DisposeAsync();
 
         Assert.Equal(2, returned);
-        var next = await cluster.JoinAsync(options with { NameServers = apache });
+        var next = await Cluster.JoinAsync(options with { NameServers = apache });
         foreach (var text in (string[])["0", "1"])
         {
             var message = await next.OneAsync();
@@ -80,14 +78,13 @@ public sealed class LiteReceiverTests
     [InlineData(true)]
     public async Task A_member_of_a_wildcard_group_gets_each_Lite_topic(bool hidesSettings)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BindAsync(cluster, "Chats", GroupAttributes.LiteWildcard);
-        var apache = await cluster.AsApacheAsync(request => request.Code == RequestCode.GetSubscriptiongroupConfig && hidesSettings
+        var options = await BindAsync(Cluster, "Chats", GroupAttributes.LiteWildcard);
+        var apache = await Cluster.AsApacheAsync(request => request.Code == RequestCode.GetSubscriptiongroupConfig && hidesSettings
             ? request.CreateResponse(ResponseCode.NoPermission)
             : null);
-        var receiver = await cluster.JoinAsync(options with { NameServers = apache, LiteTopics = ["other"] });
+        var receiver = await Cluster.JoinAsync(options with { NameServers = apache, LiteTopics = ["other"] });
 
-        await SendAsync(cluster, "a");
+        await SendAsync(Cluster, "a");
 
         Assert.Equal("a", (await receiver.OneAsync()).LiteTopic);
     }
@@ -95,16 +92,15 @@ public sealed class LiteReceiverTests
     [Fact]
     public async Task An_unbound_group_fails_at_its_start_although_5_5_0_accepts_its_subscription()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var apache = await cluster.AsApacheAsync(static request => request.Code switch
+        var apache = await Cluster.AsApacheAsync(static request => request.Code switch
         {
             RequestCode.LiteSubscriptionCtl => request.Recorded("unbound-subscription"),
             RequestCode.PopLiteMessage => request.Recorded("unbound-pop"),
             _ => null,
         });
-        var options = await BindAsync(cluster, "Chats") with { NameServers = apache, Group = "unbound" };
+        var options = await BindAsync(Cluster, "Chats") with { NameServers = apache, Group = "unbound" };
 
-        var refusal = await Assert.ThrowsAsync<RocketMQResponseException>(() => cluster.JoinAsync(options));
+        var refusal = await Assert.ThrowsAsync<RocketMQResponseException>(() => Cluster.JoinAsync(options));
 
         Assert.Contains("lite.bind.topic", refusal.Advice);
     }
@@ -112,24 +108,23 @@ public sealed class LiteReceiverTests
     [Fact]
     public async Task The_backlog_falls_while_a_receiver_is_connected_and_the_parent_gets_no_offsets()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = await BindAsync(cluster, "Chats") with { LiteTopics = ["a"] };
+        var options = await BindAsync(Cluster, "Chats") with { LiteTopics = ["a"] };
         var codes = new ConcurrentQueue<int>();
-        var relay = await cluster.RelayAsync((request, forward) =>
+        var relay = await Cluster.RelayAsync((request, forward) =>
         {
             codes.Enqueue(request.Code);
             return forward();
         });
         // Version 0.2.0 stored this.
-        cluster.Broker().Tables.ConsumerOffsets.Commit(Group, "Chats", 0, 0);
-        var receiver = await cluster.JoinAsync(options with { NameServers = relay });
-        await SendAsync(cluster, "a", "b", "b");
+        Cluster.Broker().Tables.ConsumerOffsets.Commit(Group, "Chats", 0, 0);
+        var receiver = await Cluster.JoinAsync(options with { NameServers = relay });
+        await SendAsync(Cluster, "a", "b", "b");
 
         await receiver.CompleteAsync(await receiver.OneAsync(), Ct);
 
-        Assert.Equal(2, (await cluster.Admin.Groups.GetProgressAsync(Group, null, Ct)).Backlog);
+        Assert.Equal(2, (await Cluster.Admin.Groups.GetProgressAsync(Group, null, Ct)).Backlog);
         await receiver.DisposeAsync();
-        Assert.Equal(2, (await cluster.Admin.Groups.GetProgressAsync(Group, "Chats", Ct)).Backlog);
+        Assert.Equal(2, (await Cluster.Admin.Groups.GetProgressAsync(Group, "Chats", Ct)).Backlog);
         Assert.DoesNotContain(codes, static code => code is RequestCode.QueryConsumerOffset or RequestCode.UpdateConsumerOffset);
     }
 

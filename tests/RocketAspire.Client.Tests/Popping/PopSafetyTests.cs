@@ -7,23 +7,22 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>No message is lost, overtaken or given up without a failure, also where Apache's brokers differ from the engine.</summary>
-public sealed class PopSafetyTests
+public sealed class PopSafetyTests : OnEmbeddedCluster
 {
     /// <summary>A checkpoint of this topic ends the redelivery at Apache's broker, for all groups.</summary>
     [Fact]
     public async Task The_retry_topic_is_popped_in_order_and_a_retry_in_it_holds_back_no_other_message()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = cluster.Receiving(await cluster.TopicAsync(1));
+        var options = Cluster.Receiving(await Cluster.TopicAsync(1));
         var (retry, orders) = ($"%RETRY%{options.Group}", new ConcurrentBag<string?>());
-        var relay = await cluster.RelayAsync((request, forward) =>
+        var relay = await Cluster.RelayAsync((request, forward) =>
         {
             if (request.Code == RequestCode.PopMessage && request.ExtFields["topic"] == retry) orders.Add(request.ExtFields["order"]);
             return forward();
         });
-        var receiver = await cluster.JoinAsync(options with { NameServers = relay });
-        await cluster.Admin.CreateTopicAsync(cluster.Address(), new() { TopicName = retry, ReadQueueNums = 1, WriteQueueNums = 1 }, Ct);
-        await cluster.SendAsync(retry, "later", "soon", "done");
+        var receiver = await Cluster.JoinAsync(options with { NameServers = relay });
+        await Cluster.Admin.CreateTopicAsync(Cluster.Address(), new() { TopicName = retry, ReadQueueNums = 1, WriteQueueNums = 1 }, Ct);
+        await Cluster.SendAsync(retry, "later", "soon", "done");
 
         await receiver.RetryAfterAsync(await receiver.OneAsync(), Long, Ct);
         await receiver.RetryAfterAsync(await receiver.OneAsync(), TimeSpan.FromMilliseconds(1), Ct);
@@ -36,34 +35,32 @@ public sealed class PopSafetyTests
 
         // A broker ignores the timer of a message that still shows an earlier one.
         await receiver.RetryAfterAsync(again, Long, Ct);
-        await cluster.SendAsync(retry, "last");
+        await Cluster.SendAsync(retry, "last");
         Assert.Equal("last", (await receiver.OneAsync()).Tag);
     }
 
     [Fact]
     public async Task A_message_that_no_call_has_returned_keeps_its_last_attempt_at_a_broker_that_counts_each_return()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "a");
-        var options = cluster.Receiving(topic) with { MaxReconsumeTimes = 0 };
-        await AbandonCallAsync(cluster, options, maxMessages: 1);
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "a");
+        var options = Cluster.Receiving(topic) with { MaxReconsumeTimes = 0 };
+        await AbandonCallAsync(Cluster, options, maxMessages: 1);
 
-        var message = await (await cluster.JoinAsync(options)).OneAsync();
+        var message = await (await Cluster.JoinAsync(options)).OneAsync();
 
         Assert.Equal(("a", topic, 0), (message.Tag, message.Topic, message.ReconsumeTimes));
-        Assert.Empty(await cluster.ReadAsync($"%DLQ%{options.Group}"));
+        Assert.Empty(await Cluster.ReadAsync($"%DLQ%{options.Group}"));
     }
 
     [Fact]
     public async Task A_retry_whose_answer_crosses_a_stop_reaches_the_next_member_with_its_count()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = cluster.Receiving(await cluster.TopicAsync(1));
+        var options = Cluster.Receiving(await Cluster.TopicAsync(1));
         var retry = $"%RETRY%{options.Group}";
-        await cluster.Admin.CreateTopicAsync(cluster.Address(), new() { TopicName = retry, ReadQueueNums = 1, WriteQueueNums = 1 }, Ct);
+        await Cluster.Admin.CreateTopicAsync(Cluster.Address(), new() { TopicName = retry, ReadQueueNums = 1, WriteQueueNums = 1 }, Ct);
         TaskCompletionSource waiting = new(), popped = new(), released = new();
-        var relay = await cluster.RelayAsync(async (request, forward) =>
+        var relay = await Cluster.RelayAsync(async (request, forward) =>
         {
             if (request.ExtFields["topic"] == retry && request.ExtFields.GetInt64("pollTime", 0) > 0) waiting.TrySetResult();
             var answer = await forward();
@@ -72,10 +69,10 @@ public sealed class PopSafetyTests
             await released.Task;
             return answer;
         });
-        var stopping = await cluster.JoinAsync(options with { NameServers = relay });
+        var stopping = await Cluster.JoinAsync(options with { NameServers = relay });
         var call = stopping.OneAsync();
         await waiting.Task.SoonAsync();
-        await cluster.SendAsync(retry, "a");
+        await Cluster.SendAsync(retry, "a");
         await popped.Task.SoonAsync();
 
         var stop = stopping.DisposeAsync().AsTask();
@@ -85,17 +82,16 @@ public sealed class PopSafetyTests
         released.SetResult();
         await stop;
 
-        var message = await (await cluster.JoinAsync(options)).OneAsync();
+        var message = await (await Cluster.JoinAsync(options)).OneAsync();
         Assert.Equal(("a", 0), (message.Tag, message.ReconsumeTimes));
     }
 
     [Fact]
     public async Task In_order_a_call_gets_no_message_behind_one_that_another_call_has_in_hand()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "a", "b", "c");
-        var receiver = await AbandonCallAsync(cluster, cluster.Receiving(topic) with { Orderly = true }, maxMessages: 3);
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "a", "b", "c");
+        var receiver = await AbandonCallAsync(Cluster, Cluster.Receiving(topic) with { Orderly = true }, maxMessages: 3);
         var first = await receiver.OneAsync();
 
         Assert.Empty(await receiver.ReceiveAsync(1, TimeSpan.Zero, Ct));
@@ -107,10 +103,9 @@ public sealed class PopSafetyTests
     [Fact]
     public async Task In_order_the_messages_behind_a_failing_one_do_not_become_dead_letters_with_it()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "poison", "b", "c");
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { Orderly = true, MaxReconsumeTimes = 0 });
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "poison", "b", "c");
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic) with { Orderly = true, MaxReconsumeTimes = 0 });
         var all = await receiver.ReceiveAsync(3, Eventually.Limit, Ct);
         Assert.Equal(3, all.Count);
 
@@ -128,18 +123,17 @@ public sealed class PopSafetyTests
             return completed.Count >= 2;
         });
         Assert.Equal(["b", "c"], completed);
-        Assert.Equal("poison", Assert.Single(await cluster.ReadAsync($"%DLQ%{receiver.Group}", 1)).Tag);
+        Assert.Equal("poison", Assert.Single(await Cluster.ReadAsync($"%DLQ%{receiver.Group}", 1)).Tag);
     }
 
     /// <summary>Apache's broker loses a message whose old and new receipt have the same millisecond.</summary>
     [Fact]
     public async Task No_change_reaches_the_broker_in_the_tick_of_its_receipt()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "a");
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "a");
         var (receiptAt, ages) = (0L, new ConcurrentBag<TimeSpan>());
-        var relay = await cluster.RelayAsync(async (request, forward) =>
+        var relay = await Cluster.RelayAsync(async (request, forward) =>
         {
             var isChange = request.Code == RequestCode.ChangeMessageInvisibletime;
             if (isChange) ages.Add(TestClock.Current.GetElapsedTime(receiptAt));
@@ -147,7 +141,7 @@ public sealed class PopSafetyTests
             if (isChange || (request.Code == RequestCode.PopMessage && !answer.Body.IsEmpty)) receiptAt = TestClock.Current.GetTimestamp();
             return answer;
         });
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { NameServers = relay });
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic) with { NameServers = relay });
 
         var message = await receiver.OneAsync();
         await receiver.RenewAsync(message, null, Ct);
@@ -161,17 +155,16 @@ public sealed class PopSafetyTests
     [Fact]
     public async Task A_renewal_that_the_broker_answers_with_a_receipt_of_zeros_ends_the_lease()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "a");
-        var relay = await cluster.RelayAsync(static async (request, forward) =>
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "a");
+        var relay = await Cluster.RelayAsync(static async (request, forward) =>
         {
             if (request.Code != RequestCode.ChangeMessageInvisibletime) return await forward();
             var answer = request.CreateResponse(ResponseCode.Success);
             new ChangeInvisibleTimeResponseHeader(0, 0, 0).AddTo(answer.ExtFields);
             return answer;
         });
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { NameServers = relay, Orderly = true });
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic) with { NameServers = relay, Orderly = true });
         var message = await receiver.OneAsync();
 
         await Assert.ThrowsAsync<RocketMQReceiptExpiredException>(() => receiver.RenewAsync(message, null, Ct).AsTask());
@@ -182,11 +175,10 @@ public sealed class PopSafetyTests
     [Fact]
     public async Task The_invisible_time_counts_from_the_pop_and_not_from_its_late_answer()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, "a");
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, "a");
         var poppedAt = DateTimeOffset.MinValue;
-        var relay = await cluster.RelayAsync(async (request, forward) =>
+        var relay = await Cluster.RelayAsync(async (request, forward) =>
         {
             var answer = await forward();
             if (request.Code != RequestCode.PopMessage || answer.Body.IsEmpty) return answer;
@@ -194,7 +186,7 @@ public sealed class PopSafetyTests
             await TestClock.DelayAsync(TimeSpan.FromMilliseconds(300));
             return answer;
         });
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic) with { NameServers = relay });
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic) with { NameServers = relay });
 
         var message = await receiver.OneAsync();
 
@@ -204,12 +196,11 @@ public sealed class PopSafetyTests
     [Fact]
     public async Task A_dead_letter_that_the_broker_would_discard_fails_and_leaves_the_message_in_hand()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var options = cluster.Receiving(topic);
-        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
-        var receiver = await cluster.JoinAsync(options);
-        await cluster.SendAsync(topic, "a");
+        var topic = await Cluster.TopicAsync(1);
+        var options = Cluster.Receiving(topic);
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
+        var receiver = await Cluster.JoinAsync(options);
+        await Cluster.SendAsync(topic, "a");
         var message = await receiver.OneAsync();
 
         var refusal = await Assert.ThrowsAsync<RocketMQNotSupportedException>(() => receiver.DeadLetterAsync(message, "why", Ct).AsTask());
@@ -221,10 +212,9 @@ public sealed class PopSafetyTests
     [Fact]
     public async Task Short_pauses_keep_the_order()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        await cluster.SendAsync(topic, Numbers(100));
-        var consumer = await cluster.JoinAsync(cluster.Popping(topic) with { Orderly = true, StartPaused = true }, received.HandleAsync);
+        var (topic, received) = (await Cluster.TopicAsync(1), new Received());
+        await Cluster.SendAsync(topic, Numbers(100));
+        var consumer = await Cluster.JoinAsync(Cluster.Popping(topic) with { Orderly = true, StartPaused = true }, received.HandleAsync);
 
         void Toggle()
         {

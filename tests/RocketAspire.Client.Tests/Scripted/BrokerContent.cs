@@ -40,6 +40,11 @@ internal sealed class BrokerContent(int queues)
         lock (_gate) return _offsets.GetValueOrDefault((group, topic, queue), -1);
     }
 
+    public void SetProgress(string group, int queue, long offset)
+    {
+        lock (_gate) _offsets[(group, ScriptedCluster.Topic, queue)] = offset;
+    }
+
     public void LoseProgress()
     {
         lock (_gate) _offsets.Clear();

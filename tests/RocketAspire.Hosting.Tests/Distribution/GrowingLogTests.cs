@@ -3,13 +3,9 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-public sealed class GrowingLogTests : IDisposable
+public sealed class GrowingLogTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    private string Path => _folder["broker.log"];
-
-    public void Dispose() => _folder.Dispose();
+    private string Path => Folder["broker.log"];
 
     [Fact]
     public void Lines_come_once_each_when_they_are_whole()
@@ -50,7 +46,7 @@ public sealed class GrowingLogTests : IDisposable
             }
 
             // What is not yet read when it is moved away is read all the same; the last file without a line's end too.
-            File.Move(Path, _folder[$"broker.{file}.log"]);
+            File.Move(Path, Folder[$"broker.{file}.log"]);
             if (file % 2 == 0) seen.AddRange(log.Read());
             expected.Add("first of the next");
             Write("first of the next\n");

@@ -4,17 +4,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-public sealed class LocalStoreGuardTests : IDisposable
+public sealed class LocalStoreGuardTests : TemporaryFolderCase
 {
     private const string Log = "commitlog/00000000000000000000";
 
-    private readonly TemporaryFolder _data = new();
     private readonly ClusterTopology _topology;
 
     public LocalStoreGuardTests() =>
-        _topology = TopologyPlanner.Place(ClusterPlan.Named("2m-2s-sync", "c")!, new LocalPlacement("127.0.0.1", 0, _data.Path), out _)!;
-
-    public void Dispose() => _data.Dispose();
+        _topology = TopologyPlanner.Place(ClusterPlan.Named("2m-2s-sync", "c")!, new LocalPlacement("127.0.0.1", 0, Folder.Path), out _)!;
 
     [Theory]
     [InlineData(true, "")]

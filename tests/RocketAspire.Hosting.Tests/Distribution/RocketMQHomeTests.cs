@@ -4,12 +4,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;
 
-public sealed class RocketMQHomeTests : IDisposable
+public sealed class RocketMQHomeTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("rocketmq-common-4.9.8.jar", "4.9.8")]
     [InlineData("rocketmq-common-5.3.1-SNAPSHOT.jar", "5.3.1")]
@@ -65,25 +61,25 @@ public sealed class RocketMQHomeTests : IDisposable
         if (OperatingSystem.IsWindows()) Assert.Skip("there are no shell scripts on Windows");
         var ct = TestContext.Current.CancellationToken;
         Assert.Equal(
-            $"--engine distribution: JAVA_HOME {_folder["none"]} has no bin/java; set it to a Java 8 or later",
-            await WhyAsync(_folder["none"], null)
+            $"--engine distribution: JAVA_HOME {Folder["none"]} has no bin/java; set it to a Java 8 or later",
+            await WhyAsync(Folder["none"], null)
         );
         Assert.Equal(
             "--engine distribution: there is no Java here: set JAVA_HOME to a Java 8 or later, or put its bin into PATH",
-            await WhyAsync(null, _folder.Path)
+            await WhyAsync(null, Folder.Path)
         );
         FakeJava("java version \\\"1.7.0_80\\\"");
         Assert.Equal(
-            $"--engine distribution: {_folder["bin/java"]} is Java 7; RocketMQ needs Java 8 or later: set JAVA_HOME to one",
-            await WhyAsync(_folder.Path, null)
+            $"--engine distribution: {Folder["bin/java"]} is Java 7; RocketMQ needs Java 8 or later: set JAVA_HOME to one",
+            await WhyAsync(Folder.Path, null)
         );
         FakeJava("what?");
         Assert.Equal(
-            $"--engine distribution: {_folder["bin/java"]} is no Java that can be used: it says 'what?'",
-            await WhyAsync(null, $"/none{Path.PathSeparator}{_folder["bin"]}")
+            $"--engine distribution: {Folder["bin/java"]} is no Java that can be used: it says 'what?'",
+            await WhyAsync(null, $"/none{Path.PathSeparator}{Folder["bin"]}")
         );
         FakeJava("openjdk version \\\"21.0.1\\\"");
-        Assert.Equal(new JavaRuntime(_folder["bin/java"], 21), await JavaRuntime.FindAsync(_folder.Path, null, ct));
+        Assert.Equal(new JavaRuntime(Folder["bin/java"], 21), await JavaRuntime.FindAsync(Folder.Path, null, ct));
 
         async Task<string> WhyAsync(string? javaHome, string? path)
         {
@@ -120,9 +116,9 @@ public sealed class RocketMQHomeTests : IDisposable
     private string Make(string name, string? release)
     {
         Assert.SkipWhen(
-            _folder.Path.Contains(' ', StringComparison.Ordinal) && !name.Contains(' ', StringComparison.Ordinal),
+            Folder.Path.Contains(' ', StringComparison.Ordinal) && !name.Contains(' ', StringComparison.Ordinal),
             "the temporary folder's path has a blank, which RocketMQ's scripts can't bear");
-        var home = _folder[name];
+        var home = Folder[name];
         Directory.CreateDirectory(Path.Combine(home, "bin"));
         Directory.CreateDirectory(Path.Combine(home, "lib"));
         foreach (var script in (string[])["mqnamesrv", "mqbroker", "runserver.sh", "runbroker.sh"])
@@ -133,8 +129,8 @@ public sealed class RocketMQHomeTests : IDisposable
 
     private void FakeJava(string says)
     {
-        Directory.CreateDirectory(_folder["bin"]);
-        File.WriteAllText(_folder["bin/java"], $"#!/bin/sh\necho \"{says}\" >&2\n");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(_folder["bin/java"], (UnixFileMode)0b111_101_101);
+        Directory.CreateDirectory(Folder["bin"]);
+        File.WriteAllText(Folder["bin/java"], $"#!/bin/sh\necho \"{says}\" >&2\n");
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(Folder["bin/java"], (UnixFileMode)0b111_101_101);
     }
 }

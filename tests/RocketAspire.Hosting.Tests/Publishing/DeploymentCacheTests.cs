@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>Aspire remembers the parameters of a deployment. Those values must override neither the user nor the cluster.</summary>
-public sealed class DeploymentCacheTests : IDisposable
+public sealed class DeploymentCacheTests : TemporaryFolderCase
 {
     // Each deployment runs this step, which fills the cache.
     private const string Deploy = "process-parameters";
@@ -14,26 +14,23 @@ public sealed class DeploymentCacheTests : IDisposable
     private const string ShopSecret = "--Parameters:rocketmq_service_shop_secret=";
     private const string NameServers = "--Parameters:rocketmq_name_servers=";
 
-    private readonly TemporaryFolder _folder = new();
     private Action<IResourceBuilder<RocketMQClusterResource>> _shape = static _ => { };
     private Func<IResource> _environment = static () => new DockerComposeEnvironmentResource();
     private bool _callsAuthentication = true;
     private string _home = "home";
     private string _output = "out";
 
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_folder_keeps_its_secrets_after_a_deployment_into_another_folder()
     {
         var first = await RunAsync(Publish);
-        var secrets = File.ReadAllText(_folder["out/rocketmq/.env"]);
+        var secrets = File.ReadAllText(Folder["out/rocketmq/.env"]);
         _output = "other";
         Assert.NotEqual(first["SECRETKEY"], (await RunAsync(Deploy))["SECRETKEY"]);
 
         _output = "out";
         Assert.Equal(first["SECRETKEY"], (await RunAsync(Publish))["SECRETKEY"]);
-        Assert.Equal(secrets, File.ReadAllText(_folder["out/rocketmq/.env"]));
+        Assert.Equal(secrets, File.ReadAllText(Folder["out/rocketmq/.env"]));
     }
 
     [Fact]
@@ -64,10 +61,10 @@ public sealed class DeploymentCacheTests : IDisposable
     {
         await RunAsync(Deploy);
         await RunAsync(Publish);
-        File.Delete(_folder["out/rocketmq/.env"]);
-        var said = await Pipeline.RunAsync(_folder[_output], Publish, [HomeSetting], builder => Compose(builder));
+        File.Delete(Folder["out/rocketmq/.env"]);
+        var said = await Pipeline.RunAsync(Folder[_output], Publish, [HomeSetting], builder => Compose(builder));
         Assert.Contains(said, static line => line.Contains(".env lacks ROCKETMQ_", StringComparison.Ordinal));
-        Assert.False(File.Exists(_folder["out/rocketmq/.env"]));
+        Assert.False(File.Exists(Folder["out/rocketmq/.env"]));
     }
 
     [Theory]
@@ -122,9 +119,9 @@ public sealed class DeploymentCacheTests : IDisposable
         Assert.DoesNotContain("ACCESSKEY", (await RunAsync(Publish, [.. onHosts, "--accounts=false"])).Keys);
     }
 
-    private string HomeSetting => "--ASPIRE_HOME=" + _folder[_home];
+    private string HomeSetting => "--ASPIRE_HOME=" + Folder[_home];
 
-    private string PublishedSecret() => SecretsFile.Read(_folder["out/rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
+    private string PublishedSecret() => SecretsFile.Read(Folder["out/rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
 
     /// <returns>The service's variables, without their prefix.</returns>
     private async Task<Dictionary<string, string>> RunAsync(string step, params string[] args)
@@ -132,7 +129,7 @@ public sealed class DeploymentCacheTests : IDisposable
         const string Prefix = "ROCKETMQ_";
         IResourceBuilder<ExecutableResource> shop = null!;
         string[] settings = [HomeSetting, "--ASPIRE_INTERACTIVITY_ENABLED=false", .. args];
-        var said = await Pipeline.RunAsync(_folder[_output], step, settings, builder => shop = Compose(builder));
+        var said = await Pipeline.RunAsync(Folder[_output], step, settings, builder => shop = Compose(builder));
         Assert.DoesNotContain(said, static line => line.StartsWith("Error: ", StringComparison.Ordinal));
         return TestModel.VariablesOf(shop).Where(static line => line.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(static line => line[Prefix.Length..].Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);

@@ -6,19 +6,15 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire publish</c> and <c>aspire deploy</c> make of an application with clusters.</summary>
-public sealed class PublishStepTests : IDisposable
+public sealed class PublishStepTests : TemporaryFolderCase
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_cluster_is_written_beside_the_application()
     {
-        File.WriteAllText(_folder["docker-compose.yaml"], "the application's");
+        File.WriteAllText(Folder["docker-compose.yaml"], "the application's");
         var said = await RunAsync("publish", [], builder => builder.AddRocketMQ("rocketmq"));
         Assert.Equal(["docker-compose.yaml", "rocketmq"], Names());
-        Assert.True(File.Exists(_folder["rocketmq/docker-compose.yml"]));
+        Assert.True(File.Exists(Folder["rocketmq/docker-compose.yml"]));
         Assert.Contains(said, line => line.Contains("broker-a (SYNC_MASTER) on port 10911", StringComparison.Ordinal));
     }
 
@@ -34,13 +30,13 @@ public sealed class PublishStepTests : IDisposable
             builder.AddResource(new KubernetesEnvironmentResource());
             if (args.Length > 0) cluster.PublishAs(PublishTarget.Hosts, "10.0.0.8", "10.0.0.9");
         });
-        Assert.True(File.Exists(_folder["rocketmq/" + file]));
+        Assert.True(File.Exists(Folder["rocketmq/" + file]));
     }
 
     [Fact]
     public async Task The_applications_chart_leaves_out_the_folders_of_the_clusters()
     {
-        File.WriteAllText(_folder[".helmignore"], "# mine\r\n/audit/\r\n*.bak");
+        File.WriteAllText(Folder[".helmignore"], "# mine\r\n/audit/\r\n*.bak");
         for (var publish = 0; publish < 2; publish++)
         {
             await RunAsync("publish", [], builder =>
@@ -50,7 +46,7 @@ public sealed class PublishStepTests : IDisposable
             });
         }
 
-        var rules = File.ReadAllLines(_folder[".helmignore"]).Order(StringComparer.Ordinal);
+        var rules = File.ReadAllLines(Folder[".helmignore"]).Order(StringComparer.Ordinal);
         Assert.Equal(["# mine", "*.bak", "/archive.*/", "/archive/", "/audit.*/", "/audit/", "/orders.*/", "/orders/"], rules);
     }
 
@@ -65,9 +61,9 @@ public sealed class PublishStepTests : IDisposable
             builder.AddRocketMQ("archive").PublishAs(PublishTarget.Kubernetes).PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
         });
         Assert.Equal(["archive", "audit", "orders"], Names());
-        Assert.Contains("9876:9876", File.ReadAllText(_folder["orders/docker-compose.yml"]), StringComparison.Ordinal);
-        Assert.Contains("9916:9916", File.ReadAllText(_folder["audit/docker-compose.yml"]), StringComparison.Ordinal);
-        Assert.Contains("listenPort=9876", File.ReadAllText(_folder["archive/10.0.0.1/conf/namesrv-1.conf"]), StringComparison.Ordinal);
+        Assert.Contains("9876:9876", File.ReadAllText(Folder["orders/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.Contains("9916:9916", File.ReadAllText(Folder["audit/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.Contains("listenPort=9876", File.ReadAllText(Folder["archive/10.0.0.1/conf/namesrv-1.conf"]), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,20 +119,20 @@ public sealed class PublishStepTests : IDisposable
     [Fact]
     public async Task What_a_run_needs_means_nothing_for_what_is_published()
     {
-        string[] run = ["--data-path", _folder["data"], "--port-offset", "auto", "--host", "127.0.0.1", "--sample"];
+        string[] run = ["--data-path", Folder["data"], "--port-offset", "auto", "--host", "127.0.0.1", "--sample"];
         await RunAsync("publish", run, builder => builder.AddRocketMQ("rocketmq"));
         Assert.Equal(["rocketmq"], Names());
-        var broker = File.ReadAllText(_folder["rocketmq/conf/broker-a/broker-a.properties"]);
+        var broker = File.ReadAllText(Folder["rocketmq/conf/broker-a/broker-a.properties"]);
         Assert.DoesNotContain("127.0.0.1", broker, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_manifest_has_all_that_its_references_name()
     {
-        await Pipeline.RunAsync(_folder["manifest.json"], "publish-manifest", [], builder =>
+        await Pipeline.RunAsync(Folder["manifest.json"], "publish-manifest", [], builder =>
             builder.AddContainer("shop", "example.com/shop").WithReference(builder.AddRocketMQ("rocketmq"))
         );
-        using var manifest = JsonDocument.Parse(File.ReadAllText(_folder["manifest.json"]));
+        using var manifest = JsonDocument.Parse(File.ReadAllText(Folder["manifest.json"]));
         var resources = manifest.RootElement.GetProperty("resources");
         var reference = resources.GetProperty("shop").GetProperty("env").GetProperty("ConnectionStrings__rocketmq").GetString();
         Assert.Equal("{rocketmq.connectionString}", reference);
@@ -158,30 +154,30 @@ public sealed class PublishStepTests : IDisposable
             Assert.DoesNotContain(builder.Resources, static resource => resource.Name == "orders-name-servers");
         });
         Assert.Equal(["archive"], Names());
-        Assert.DoesNotContain("4.9.7", File.ReadAllText(_folder["archive/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("4.9.7", File.ReadAllText(Folder["archive/docker-compose.yml"]), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_applications_own_image_tag_is_not_published()
     {
         await RunAsync("publish", ["--image-tag", "1.4.2"], builder => builder.AddRocketMQ("rocketmq").AddTopic("orders"));
-        Assert.DoesNotContain("1.4.2", File.ReadAllText(_folder["rocketmq/docker-compose.yml"]), StringComparison.Ordinal);
+        Assert.DoesNotContain("1.4.2", File.ReadAllText(Folder["rocketmq/docker-compose.yml"]), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Services_get_the_variables_of_development_and_keep_their_secrets_in_the_next_publish()
     {
         var first = await PublishAsync();
-        var secret = SecretsFile.Read(_folder["rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
+        var secret = SecretsFile.Read(Folder["rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
         Assert.Equal(
             [
                 "ORDERS_ACCESSKEY=service-shop", "ORDERS_HOST=10.0.0.1", "ORDERS_NAMESERVERS=10.0.0.1:9876;10.0.0.2:9876",
                 "ORDERS_PORT=9876", "ORDERS_PROXYENDPOINT=10.0.0.1:8081;10.0.0.2:8081", "ORDERS_SECRETKEY=" + secret, "ORDERS_TOPIC=orders",
             ],
             first[1..]);
-        var file = File.ReadAllText(_folder["rocketmq/secrets.env"]);
+        var file = File.ReadAllText(Folder["rocketmq/secrets.env"]);
         Assert.Equal(first, await PublishAsync());
-        Assert.Equal(file, File.ReadAllText(_folder["rocketmq/secrets.env"]));
+        Assert.Equal(file, File.ReadAllText(Folder["rocketmq/secrets.env"]));
 
         async Task<List<string>> PublishAsync()
         {
@@ -193,8 +189,8 @@ public sealed class PublishStepTests : IDisposable
     }
 
     private Task<IReadOnlyList<string>> RunAsync(string step, string[] args, Action<IDistributedApplicationBuilder> compose) =>
-        Pipeline.RunAsync(_folder.Path, step, args, compose);
+        Pipeline.RunAsync(Folder.Path, step, args, compose);
 
     private IEnumerable<string> Names() =>
-        Directory.EnumerateFileSystemEntries(_folder.Path).Select(path => Path.GetFileName(path)!).Order(StringComparer.Ordinal);
+        Directory.EnumerateFileSystemEntries(Folder.Path).Select(path => Path.GetFileName(path)!).Order(StringComparer.Ordinal);
 }

@@ -96,7 +96,8 @@ public sealed class HeaderGeneratorTests
         using var attributes = new StreamReader(typeof(HeaderGeneratorTests).Assembly.GetManifestResourceStream("HeaderAttributes.cs")!);
         var usings = "using System; using RocketAspire.Protocol.Headers; using RocketAspire.Protocol.Remoting; namespace Samples;";
         return CSharpCompilation.Create(
-            "Samples",
+            // Headers need the protocol's internals, which this name may see.
+            typeof(HeaderGeneratorTests).Assembly.GetName().Name,
             [
                 CSharpSyntaxTree.ParseText("using System;" + attributes.ReadToEnd(), Options),
                 CSharpSyntaxTree.ParseText(usings + header, Options, "Sample.cs"),

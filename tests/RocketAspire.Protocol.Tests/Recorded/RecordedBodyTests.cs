@@ -112,9 +112,7 @@ public sealed class RecordedBodyTests
 
     private static byte[] Encode(MessageRecord record)
     {
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
-        return bytes;
+        return MessageRecordCodec.EncodeAll(record);
     }
 
     /// <summary>The fields whose recorded value is missing after reading and writing, as <c>code field</c>.</summary>

@@ -3,16 +3,15 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Containers;
 
 /// <summary>Images and heaps of what is published are those that were asked for.</summary>
-public sealed class ImageSettingTests
+public sealed class ImageSettingTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
     public void Image_tag_registry_and_heap_are_written_where_nodes_run(string target)
     {
-        using var folder = new TemporaryFolder();
         Published.To(
-            folder["out"],
+            Folder["out"],
             [
                 "--publish",
                 target,
@@ -26,7 +25,7 @@ public sealed class ImageSettingTests
                 "-Xms1g -Xmx2g",
             ]
         );
-        var text = string.Concat(Published.Files(folder["out"]).Select(static f => f.Text));
+        var text = string.Concat(Published.Files(Folder["out"]).Select(static f => f.Text));
         Assert.Contains("image: registry.example/team/mq:7", text, StringComparison.Ordinal);
         Assert.Contains("image: registry.example/apacherocketmq/rocketmq-dashboard:", text, StringComparison.Ordinal);
         Assert.Contains("-Xms1g -Xmx2g", text, StringComparison.Ordinal);
@@ -37,9 +36,8 @@ public sealed class ImageSettingTests
     [Fact]
     public void Without_settings_it_is_the_pinned_release_of_Apaches()
     {
-        using var folder = new TemporaryFolder();
-        Published.To(folder["out"], ["--publish", "kubernetes"]);
-        Assert.Contains(Published.Files(folder["out"]), static f =>
+        Published.To(Folder["out"], ["--publish", "kubernetes"]);
+        Assert.Contains(Published.Files(Folder["out"]), static f =>
             f.Text.Contains("image: docker.io/apache/rocketmq:5.5.0", StringComparison.Ordinal)
         );
     }

@@ -45,7 +45,7 @@ internal static class AccessScenarios
     public static Task<string> An_account_and_the_white_addresses_are_changed(Scenario scenario) => OrRefusalAsync(async () =>
     {
         var (acl, account) = (scenario.Admin.Acl, new AclCredentials(Scenario.NewName(), Scenario.NewName()));
-        await acl.CreateOrUpdateAccountAsync(new() { AccessKey = account.AccessKey, SecretKey = account.SecretKey }, scenario.Ct);
+        await acl.CreateOrUpdateAccountAsync(new(account.AccessKey), account.SecretKey, scenario.Ct);
         await scenario.UntilAsync("the new account", () => IsAcceptedAsync(scenario, account));
         await acl.DeleteAccountAsync(account.AccessKey, scenario.Ct);
         await scenario.UntilAsync("the account's end", async () => !await IsAcceptedAsync(scenario, account));

@@ -144,16 +144,7 @@ internal static class AccountScenarios
         }
 
         await scenario.Admin.Acl.CreateOrUpdateAccountAsync(
-            new()
-            {
-                AccessKey = account.AccessKey,
-                SecretKey = account.SecretKey,
-                DefaultTopicPerm = "DENY",
-                DefaultGroupPerm = "DENY",
-                TopicPerms = $"{topic}=PUB|SUB",
-                GroupPerms = $"{group}=SUB",
-            },
-            scenario.Ct);
+            new(account.AccessKey) { TopicPerms = [$"{topic}=PUB|SUB"], GroupPerms = [$"{group}=SUB"] }, account.SecretKey, scenario.Ct);
         await scenario.UntilAsync("the new account", async () => await AccessScenarios.IsAcceptedAsync(scenario, account));
         return account;
     }

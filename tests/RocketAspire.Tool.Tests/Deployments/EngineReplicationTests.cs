@@ -11,7 +11,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>doctor</c>, <c>verify</c> and <c>restart</c> on replicas of the engine, which as 5.5 copy no offsets.</summary>
-public sealed class EngineReplicationTests
+public sealed class EngineReplicationTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData(1, 0)]
@@ -45,10 +45,9 @@ public sealed class EngineReplicationTests
         await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.5" }, Ct);
         await server.CreateTopicAsync("Orders", 1, Ct);
         await server.CreateGroupAsync("Billing", cancellationToken: Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
+        await EngineDeployment.RecordAsync(server, Folder);
 
-        var run = await ToolRun.OfAsync("verify", folder.Path);
+        var run = await ToolRun.OfAsync("verify", Folder.Path);
 
         Assert.Contains("has stored and delivered one", run.Output, StringComparison.Ordinal);
         var (master, slave) = (server.Brokers.Single(static one => one.IsMaster), server.Brokers.Single(static one => !one.IsMaster));
@@ -64,11 +63,10 @@ public sealed class EngineReplicationTests
         await using var server = await RocketMQTestServer.StartAsync(
             new() { AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
         await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder, hasUsers: true);
-        await File.WriteAllTextAsync(folder[Publication.TopicsName], "accounts: [{name: billing}]", Ct);
+        await EngineDeployment.RecordAsync(server, Folder, hasUsers: true);
+        await File.WriteAllTextAsync(Folder[Publication.TopicsName], "accounts: [{name: billing}]", Ct);
 
-        var run = await ToolRun.OfAsync("verify", folder.Path, "--access-key", "root-account", "--secret-key", "root-secret");
+        var run = await ToolRun.OfAsync("verify", Folder.Path, "--access-key", "root-account", "--secret-key", "root-secret");
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("missing or different: account billing", run.Output, StringComparison.Ordinal);
@@ -79,11 +77,10 @@ public sealed class EngineReplicationTests
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.3" }, Ct);
         await server.WaitForLeaderAsync(cancellationToken: Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
+        await EngineDeployment.RecordAsync(server, Folder);
         var followers = server.Brokers.Where(static one => !one.IsMaster).ToList();
         followers[0].Disk.IsFull = true;
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server);
         var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
         var restart = new RollingRestart(deployment, options, new(TimeSpan.Zero), static _ => { }) { Named = { followers[1].Name } };
 

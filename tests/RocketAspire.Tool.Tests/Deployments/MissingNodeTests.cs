@@ -6,18 +6,17 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What the commands say while a recorded broker is gone.</summary>
-public sealed class MissingNodeTests
+public sealed class MissingNodeTests : TemporaryFolderCase
 {
     [Fact]
     public async Task No_command_advises_the_start_of_a_master_without_its_store()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
+        await EngineDeployment.RecordAsync(server, Folder);
         await StopAsync(server, isMaster: true);
 
         var runs = await Task.WhenAll(
-            ToolRun.OfAsync("verify", folder.Path),
+            ToolRun.OfAsync("verify", Folder.Path),
             ToolRun.OfAsync(server, "doctor"),
             ToolRun.OfAsync(server, "broker", "drain", "broker-a"));
 
@@ -37,9 +36,8 @@ public sealed class MissingNodeTests
         await using var server = await RocketMQTestServer.StartAsync(
             new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
         await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder, hasUsers: true);
-        var file = folder[Publication.TopicsName];
+        await EngineDeployment.RecordAsync(server, Folder, hasUsers: true);
+        var file = Folder[Publication.TopicsName];
         await File.WriteAllTextAsync(file, "topics: [{name: Parcels}]\n" + accounts, Ct);
         await StopAsync(server, isMaster: false);
 

@@ -8,7 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What a restarted master gets back of the offsets that groups have reached on its slave.</summary>
-public sealed class OffsetReturnTests
+public sealed class OffsetReturnTests : TemporaryFolderCase
 {
     private static readonly OffsetKey Billing = new("Billing", "Orders", 0);
 
@@ -73,10 +73,9 @@ public sealed class OffsetReturnTests
         await EngineReplicationTests.ConsumeAsync(server);
         for (var i = 0; i < 2; i++) await server.SendAsync(new("Orders", "more"u8.ToArray()), Ct);
         var master = server.Brokers.Single(static one => one.IsMaster);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
+        await EngineDeployment.RecordAsync(server, Folder);
         using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server);
         deployment.Stopped = async _ =>
         {
             await deployment.CommitAtSlaveAsync(read);
@@ -99,9 +98,8 @@ public sealed class OffsetReturnTests
         await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.3" }, Ct);
         await EngineReplicationTests.ConsumeAsync(server);
         await server.SendAsync(new("Orders", "more"u8.ToArray()), Ct);
-        using var folder = new TemporaryFolder();
-        await EngineDeployment.RecordAsync(server, folder);
-        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        await EngineDeployment.RecordAsync(server, Folder);
+        using var deployment = new EngineDeployment(FormerFolder.Open(Folder.Path), server);
         var (master, slave) = (deployment.Record.Find("broker-a")!, deployment.Record.Find("broker-a-s")!);
         await Eventually.TrueAsync("the slave's copy", async () =>
             await server.Admin.Groups.GetOffsetAsync(slave.Address, "Orders", 0, "Billing", Ct) == 1);

@@ -1,4 +1,7 @@
+using System.Globalization;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Broker.Raft.Control;
@@ -14,25 +17,60 @@ internal sealed class ControlledGroup(RaftReplication raft, RaftGroupOptions opt
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);
 
-    public BrokerAddress Address => address;
-
-    public bool IsMaster => raft.LeadsNow;
-
     /// <summary>This node's broker id as a follower. It identifies the node also while it is master.</summary>
-    public long SelfId => options.Self.FollowerBrokerId;
+    private long SelfId => options.Self.FollowerBrokerId;
 
     public IReadOnlyList<IRequestProcessor> Processors =>
-        [new ControllerGetSyncStateDataProcessor(this), new ControllerElectMasterProcessor(this)];
+    [
+        Processor.Of(RequestCode.ControllerGetSyncStateData, GetReplicasAsync),
+        Processor.Of(RequestCode.ControllerElectMaster, ElectAsync),
+    ];
+
+    /// <summary>CONTROLLER_GET_SYNC_STATE_DATA (1006), forwarded by a controller: the master reports its group's replicas.</summary>
+    private async ValueTask<RemotingCommand?> GetReplicasAsync(
+        RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
+        await DescribeAsync(cancellationToken).ConfigureAwait(false) is { } replicas
+            ? request.CreateResponse(
+                ResponseCode.Success,
+                body: new BrokerReplicasInfo(new(StringComparer.Ordinal) { [address.BrokerName] = replicas }).Encode()
+            )
+            : request.CreateResponse(ResponseCode.ControllerNotLeader, $"this broker isn't the master of {address.BrokerName}");
+
+    /// <summary>
+    /// CONTROLLER_ELECT_MASTER (1002), which a controller passes on: the master hands its lead to the node that is named.
+    /// </summary>
+    private async ValueTask<RemotingCommand?> ElectAsync(
+        RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
+    {
+        var name = address.BrokerName;
+        if (!raft.LeadsNow) return request.CreateResponse(ResponseCode.ControllerNotLeader, $"this broker isn't the master of {name}");
+        var id = request.ExtFields.GetInt64("brokerId", -1);
+        var wanted = "broker " + id.ToString(CultureInfo.InvariantCulture);
+        if (options.Peers.FirstOrDefault(peer => peer.FollowerBrokerId == id) is not { } next)
+            return Failed(request, $"{name} has no {wanted}");
+        if (id == SelfId)
+            return request.CreateResponse(ResponseCode.ControllerMasterStillExist, $"{wanted} is the master of {name} already");
+        if (await HandOverAsync(next, cancellationToken).ConfigureAwait(false) is not { } term)
+            return Failed(request, $"{wanted} didn't take over {name}: it is away, or lacks too much of the log");
+        var answer = request.CreateResponse(ResponseCode.Success);
+        answer.ExtFields.Add("masterBrokerId", id);
+        answer.ExtFields.Add("masterEpoch", term);
+        answer.ExtFields.Add("syncStateSetEpoch", term);
+        return answer;
+    }
+
+    private static RemotingCommand Failed(RemotingCommand request, string why) =>
+        request.CreateResponse(ResponseCode.ControllerElectMasterFailed, why);
 
     /// <summary>The copies as the master sees them; null when this node doesn't lead.</summary>
     /// <remarks>
     /// Other nodes are listed with their peer addresses, the only ones that the master knows. The in-sync set has no epoch of its own, so
     /// it uses the term.
     /// </remarks>
-    public async Task<GroupReplicas?> DescribeAsync(CancellationToken cancellationToken)
+    private async Task<GroupReplicas?> DescribeAsync(CancellationToken cancellationToken)
     {
         var epoch = raft.ServingTerm;
-        if (!IsMaster || epoch == 0) return null;
+        if (!raft.LeadsNow || epoch == 0) return null;
         var copies = await raft.CopiesAsync().WaitAsync(AnswerLimit, time, cancellationToken).ConfigureAwait(false);
         var (inSync, others) = (new List<ReplicaIdentity>(), new List<ReplicaIdentity>());
         foreach (var copy in copies)
@@ -54,7 +92,7 @@ internal sealed class ControlledGroup(RaftReplication raft, RaftGroupOptions opt
     }
 
     /// <returns>The new master's term; null when it didn't take over in time.</returns>
-    public async Task<int?> HandOverAsync(RaftPeer to, CancellationToken cancellationToken)
+    private async Task<int?> HandOverAsync(RaftPeer to, CancellationToken cancellationToken)
     {
         raft.TransferLeadership(to.Id);
         var started = time.GetTimestamp();
@@ -66,6 +104,4 @@ internal sealed class ControlledGroup(RaftReplication raft, RaftGroupOptions opt
 
         return null;
     }
-
-    public RaftPeer? Find(long brokerId) => options.Peers.FirstOrDefault(peer => peer.FollowerBrokerId == brokerId);
 }

@@ -4,6 +4,7 @@ using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -241,28 +242,21 @@ internal sealed class GroupMetadata : IRaftTables, IAsyncDisposable
 
     private async Task SaveAppliedAsync()
     {
-        await _saving.WaitAsync().ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(_saving).ConfigureAwait(false);
+        var snapshot = _tables.TakeUnsaved(out var changed);
+        if (changed.Count == 0 && snapshot.Next == _savedNext && snapshot.CoveredTo == _savedTo) return;
         try
         {
-            var snapshot = _tables.TakeUnsaved(out var changed);
-            if (changed.Count == 0 && snapshot.Next == _savedNext && snapshot.CoveredTo == _savedTo) return;
-            try
-            {
-                await _projection.WriteAsync(snapshot, changed).ConfigureAwait(false);
-            }
-            catch (IOException)
-            {
-                _tables.PutBackUnsaved(changed);
-                throw;
-            }
-
-            Volatile.Write(ref _savedNext, snapshot.Next);
-            _savedTo = snapshot.CoveredTo;
+            await _projection.WriteAsync(snapshot, changed).ConfigureAwait(false);
         }
-        finally
+        catch (IOException)
         {
-            _saving.Release();
+            _tables.PutBackUnsaved(changed);
+            throw;
         }
+
+        Volatile.Write(ref _savedNext, snapshot.Next);
+        _savedTo = snapshot.CoveredTo;
     }
 
     private async Task SaveChangedAsync()

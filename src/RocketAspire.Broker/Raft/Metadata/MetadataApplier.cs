@@ -8,7 +8,10 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Raft.Metadata;
 
 /// <summary>Reads the committed records of the internal topic and applies them to the tables.</summary>
-internal sealed class MetadataApplier : IAsyncDisposable
+/// <param name="store">Uses manual confirmation.</param>
+/// <param name="applied">Receives the next queue offset after each round that applied records.</param>
+internal sealed class MetadataApplier(
+    MessageStore store, MetadataTables tables, Action<long> applied, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private const int ReadCount = 256;
     private const int ReadBytes = 1 << 20;
@@ -17,11 +20,7 @@ internal sealed class MetadataApplier : IAsyncDisposable
     // The applier also polls, because a commit without a message, such as a file's end, raises no event.
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(10);
 
-    private readonly MessageStore _store;
-    private readonly MetadataTables _tables;
-    private readonly Action<long> _applied;
-    private readonly ILogger _logger;
-    private readonly WakeSignal _signal;
+    private readonly WakeSignal _signal = new(time);
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
 
@@ -31,23 +30,12 @@ internal sealed class MetadataApplier : IAsyncDisposable
     private volatile string? _problem;
     private Task _loop = Task.CompletedTask;
 
-    /// <param name="store">Uses manual confirmation.</param>
-    /// <param name="applied">Receives the next queue offset after each round that applied records.</param>
-    public MetadataApplier(MessageStore store, MetadataTables tables, Action<long> applied, TimeProvider time, ILogger logger)
-    {
-        _store = store;
-        _tables = tables;
-        _applied = applied;
-        _signal = new(time);
-        _logger = logger;
-    }
-
     /// <summary>Why nothing more can be applied (one line), or null. Tables that lack records of before need a base.</summary>
     public string? Problem => _problem;
 
     public void Start()
     {
-        _store.Arrived += OnArrived;
+        store.Arrived += OnArrived;
         _loop = Task.Run(RunAsync);
     }
 
@@ -72,7 +60,7 @@ internal sealed class MetadataApplier : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _store.Arrived -= OnArrived;
+        store.Arrived -= OnArrived;
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
         _stop.Dispose();
@@ -96,36 +84,36 @@ internal sealed class MetadataApplier : IAsyncDisposable
 
     private void Step()
     {
-        var before = _tables.Next;
+        var before = tables.Next;
         string? problem;
         try
         {
             // Read before the queue's end: what is dispatched later is looked at next time.
-            var dispatched = _store.DispatchedOffset;
+            var dispatched = store.DispatchedOffset;
             problem = ApplyAvailable();
-            if (problem is null) _tables.Cover(dispatched);
+            if (problem is null) tables.Cover(dispatched);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
             problem = e.Message;
         }
 
-        var next = _tables.Next;
-        if (problem is not null && problem != _problem) MetadataEvents.Stalled(_logger, next, problem);
-        if (problem is null && _problem is not null) MetadataEvents.GoesOn(_logger, next);
+        var next = tables.Next;
+        if (problem is not null && problem != _problem) MetadataEvents.Stalled(logger, next, problem);
+        if (problem is null && _problem is not null) MetadataEvents.GoesOn(logger, next);
         _problem = problem;
-        if (next != before) _applied(next);
+        if (next != before) applied(next);
         Release(problem is null ? null : new StoreException(problem));
     }
 
     /// <summary>Null when everything that can be seen was applied.</summary>
     private string? ApplyAvailable()
     {
-        if (_tables.IsIncomplete) return $"the log begins at byte {_store.MinPhysicalOffset}, and the tables of before are missing";
+        if (tables.IsIncomplete) return $"the log begins at byte {store.MinPhysicalOffset}, and the tables of before are missing";
         while (true)
         {
-            var next = _tables.Next;
-            var read = _store.ReadQueue(TopicNames.Metadata, 0, next, ReadCount, ReadBytes, null);
+            var next = tables.Next;
+            var read = store.ReadQueue(TopicNames.Metadata, 0, next, ReadCount, ReadBytes, null);
             switch (read.Status)
             {
                 case QueueReadStatus.Found:
@@ -152,13 +140,13 @@ internal sealed class MetadataApplier : IAsyncDisposable
         while (!body.IsEmpty)
         {
             // A record that the queue points to and that is not there, or is damaged, would be skipped by others.
-            if (!MessageRecordCodec.TryDecode(body.Span, out var record) || record!.QueueOffset != _tables.Next)
+            if (!MessageRecordCodec.TryDecode(body.Span, out var record) || record!.QueueOffset != tables.Next)
                 return "the record is damaged on this disk";
 
             // The tables already cover that offset, so they belong to another log than the one that is here now.
-            if (record.PhysicalOffset < _tables.CoveredTo)
+            if (record.PhysicalOffset < tables.CoveredTo)
                 return $"the record stands at byte {record.PhysicalOffset}, where the tables hold the log already";
-            _tables.Apply(Decode(record));
+            tables.Apply(Decode(record));
             body = body[record.TotalSize..];
         }
 
@@ -174,7 +162,7 @@ internal sealed class MetadataApplier : IAsyncDisposable
         catch (FastJsonException e)
         {
             // These bytes are what the leader wrote, so every node skips the same records.
-            MetadataEvents.Unreadable(_logger, record.QueueOffset, record.PhysicalOffset, e.Message);
+            MetadataEvents.Unreadable(logger, record.QueueOffset, record.PhysicalOffset, e.Message);
             return null;
         }
     }
@@ -183,7 +171,7 @@ internal sealed class MetadataApplier : IAsyncDisposable
     /// Tables from a base may be ahead of the log. An offset counts as applied only once the queue has reached it too, because a leader
     /// continues at the queue's end.
     /// </summary>
-    private bool IsApplied(long physicalOffset) => _tables.CoveredTo >= physicalOffset && _store.DispatchedOffset >= physicalOffset;
+    private bool IsApplied(long physicalOffset) => tables.CoveredTo >= physicalOffset && store.DispatchedOffset >= physicalOffset;
 
     private void Release(Exception? failure)
     {

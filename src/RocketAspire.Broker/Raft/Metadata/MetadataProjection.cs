@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -54,7 +53,7 @@ internal sealed class MetadataProjection(MetadataOptions options, IReadOnlyList<
         var copies = new List<TableCopy>();
         foreach (var (name, file) in _tables)
         {
-            var read = await file.ReadAsync(StateFile.Text(Check), cancellationToken).ConfigureAwait(false);
+            var read = await file.ReadAsync(StateFile.Text(OffsetFile.CheckedJson), cancellationToken).ConfigureAwait(false);
             if (read.Damaged.Count > 0) MetadataEvents.FileDamaged(logger, name, read.Damage);
             if (read.Value is not null)
             {
@@ -79,13 +78,6 @@ internal sealed class MetadataProjection(MetadataOptions options, IReadOnlyList<
         {
             if (changed.Contains(copy.Name)) await _tables[copy.Name].WriteAsync(copy.Content).ConfigureAwait(false);
         }
-    }
-
-    /// <exception cref="FormatException">It is no JSON.</exception>
-    private static byte[] Check(byte[] content)
-    {
-        FastJson.Parse(content);
-        return content;
     }
 
     private MetadataSnapshot? Decode(byte[] content)

@@ -117,12 +117,18 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     protected void ShowFailure(string text) => Snackbar.Add(text, Severity.Error, ShowLong);
 
-    /// <summary>Asks the user to type a name as confirmation of a change in the console's own settings.</summary>
-    protected Task<bool> ConfirmAsync(string title, string name, string explanation) => ConfirmAsync(title, name, explanation, []);
-
-    /// <summary>Asks the user to type a name as confirmation of a change in the page's cluster, which the dialog names.</summary>
-    protected Task<bool> ConfirmChangeAsync(string title, string name, string explanation) =>
-        ConfirmAsync(title, name, explanation, new() { [nameof(ConfirmDialog.ChangesCluster)] = true });
+    /// <summary>Asks the user to type a name as confirmation of a change, usually in the console's own settings.</summary>
+    /// <param name="changesCluster">The change concerns the page's cluster, which the dialog then names.</param>
+    protected async Task<bool> ConfirmAsync(string title, string name, string explanation, bool changesCluster = false)
+    {
+        var parameters = new DialogParameters
+        {
+            [nameof(ConfirmDialog.Name)] = name,
+            [nameof(ConfirmDialog.Explanation)] = explanation,
+            [nameof(ConfirmDialog.ChangesCluster)] = changesCluster,
+        };
+        return await ShowDialogAsync<ConfirmDialog>(title, parameters) is { Canceled: false };
+    }
 
     /// <summary>Opens a dialog and waits for its result. Returns null when one is open already, as after a double click.</summary>
     protected async Task<DialogResult?> ShowDialogAsync<TDialog>(string title, DialogParameters? parameters = null)
@@ -178,13 +184,6 @@ public abstract class LivePage : ComponentBase, IDisposable
         : TlsTrust.IsRefusal(e.Message) ? TlsTrust.Explain(e.Message)
         : e is RocketMQException { Advice: { } advice } ? $"{e.Message}. → {advice}"
         : L.Message(e);
-
-    private async Task<bool> ConfirmAsync(string title, string name, string explanation, DialogParameters parameters)
-    {
-        parameters[nameof(ConfirmDialog.Name)] = name;
-        parameters[nameof(ConfirmDialog.Explanation)] = explanation;
-        return await ShowDialogAsync<ConfirmDialog>(title, parameters) is { Canceled: false };
-    }
 
     /// <summary>A silent cluster answers more slowly than the polls come.</summary>
     private async Task RefreshOnceAsync()

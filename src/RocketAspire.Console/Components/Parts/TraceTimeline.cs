@@ -89,73 +89,20 @@ public sealed class TraceTimeline
     /// <param name="stored">The store time and the broker; null when unknown.</param>
     public static IReadOnlyList<TimelineLane> LanesOf(MessageTrace trace, (long At, string Where)? stored, Preferences l)
     {
-        var lanes = trace
-            .Sends.GroupBy(static send => send.Group ?? "?", StringComparer.Ordinal)
-            .Select(sends => new TimelineLane(
-                l["Producer"],
-                sends.Key,
-                [
-                    .. sends.Select(send => new TimelineMark(
-                        send.Time ?? 0,
-                        (send.Time ?? 0) + Ms(send.Took),
-                        send.IsSuccess ? MarkState.Good : MarkState.Bad,
-                        Format.Span(send.Took)
-                    )),
-                ]
-            ))
-            .ToList();
-        if (stored is { } at) lanes.Add(new TimelineLane(l["Broker"], at.Where, [new TimelineMark(at.At, at.At, MarkState.Good, "")]));
-        if (trace.TransactionEnds.Count > 0)
-        {
-            lanes.Add(
-                new TimelineLane(
-                    l["Transaction"],
-                    "",
-                    [
-                        .. trace.TransactionEnds.Select(end => new TimelineMark(
-                            end.Time ?? 0,
-                            end.Time ?? 0,
-                            StateOf(end.State),
-                            l[NameOf(end.State)]
-                        )),
-                    ]
-                )
-            );
-        }
-        if (trace.Recalls.Count > 0)
-        {
-            lanes.Add(
-                new TimelineLane(
-                    l["Recalled"],
-                    trace.Recalls[0].Group ?? "",
-                    [
-                        .. trace.Recalls.Select(static recall => new TimelineMark(
-                            recall.Time ?? 0,
-                            recall.Time ?? 0,
-                            recall.IsSuccess ? MarkState.Good : MarkState.Bad,
-                            ""
-                        )),
-                    ]
-                )
-            );
-        }
-        lanes.AddRange(
-            trace
-                .Deliveries.Where(static delivery => delivery.Start is not null)
-                .GroupBy(static delivery => delivery.Group ?? "?", StringComparer.Ordinal)
-                .Select(group => new TimelineLane(
-                    l["Consumer group"],
-                    group.Key,
-                    [
-                        .. group.Select(static delivery => new TimelineMark(
-                            delivery.Start!.Value,
-                            delivery.Start.Value + Ms(delivery.Took ?? default),
-                            StateOf(delivery.Outcome),
-                            LabelOf(delivery)
-                        )),
-                    ]
-                ))
-        );
+        List<TimelineLane> lanes = [];
+        foreach (var sends in trace.Sends.GroupBy(static send => send.Group ?? "?"))
+            lanes.Add(new(l["Producer"], sends.Key, [.. sends.Select(MarkOfSend)]));
+        if (stored is { } at) lanes.Add(new(l["Broker"], at.Where, [Moment(at.At, MarkState.Good)]));
+
+        var ends = trace.TransactionEnds.Select(end => Moment(end.Time, StateOf(end.State), l[NameOf(end.State)])).ToList();
+        if (ends.Count > 0) lanes.Add(new(l["Transaction"], "", ends));
+
+        var recalls = trace.Recalls.Select(static recall => Moment(recall.Time, StateOf(recall))).ToList();
+        if (recalls.Count > 0) lanes.Add(new(l["Recalled"], trace.Recalls[0].Group ?? "", recalls));
+
+        var begun = trace.Deliveries.Where(static delivery => delivery.Start is not null);
+        foreach (var group in begun.GroupBy(static delivery => delivery.Group ?? "?"))
+            lanes.Add(new(l["Consumer group"], group.Key, [.. group.Select(MarkOfDelivery)]));
         return lanes;
     }
 
@@ -183,6 +130,16 @@ public sealed class TraceTimeline
             TraceOutcome.Unknown => MarkState.Open,
             _ => MarkState.Bad,
         };
+
+    public static MarkState StateOf(TraceEvent step) => step.IsSuccess ? MarkState.Good : MarkState.Bad;
+
+    private static TimelineMark Moment(long? at, MarkState state, string label = "") => new(at ?? 0, at ?? 0, state, label);
+
+    private static TimelineMark MarkOfSend(TraceEvent send) =>
+        new(send.Time ?? 0, (send.Time ?? 0) + Ms(send.Took), StateOf(send), Format.Span(send.Took));
+
+    private static TimelineMark MarkOfDelivery(TraceDelivery delivery) =>
+        new(delivery.Start!.Value, delivery.Start.Value + Ms(delivery.Took ?? default), StateOf(delivery.Outcome), LabelOf(delivery));
 
     private static string LabelOf(TraceDelivery delivery) =>
         $"{(delivery.Retries > 0 ? $"#{delivery.Retries + 1} " : "")}{(delivery.Took is { } took ? Format.Span(took) : "…")}";

@@ -89,7 +89,7 @@ internal sealed class ClusterContainers(
         var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Dashboard}"))
             .WithImage(settings.FullDashboardImage)
             .WithEnvironment(context => ConnectDashboard(context.EnvironmentVariables, cluster))
-            .WithEndpoint("http", static endpoint => NodeEngine.ListenAt(endpoint, "http", ApacheDashboard.Port));
+            .WithEndpoint("http", static endpoint => endpoint.ListenAt("http", ApacheDashboard.Port));
         // The dashboard has no login, and would listen on all addresses of this machine.
         if (runner.IsOnHostNetwork) container.WithEnvironment("SERVER_ADDRESS", RocketMQSettings.Loopback);
 
@@ -110,7 +110,7 @@ internal sealed class ClusterContainers(
             .WithImage(image.Name)
             .WithArgs(context => NodeEngine.AddAll(context.Args, files.Command("mqproxy", "-pc", ProxyFile.Name)))
             .WithContainerRuntimeArgs(context => NodeEngine.AddAll(context.Args, ConfigOptions(files, cluster.DataPath, Proxy)))
-            .WithEndpoint("grpc", endpoint => NodeEngine.ListenAt(endpoint, "http", ProxyFile.GrpcPort + portOffset));
+            .WithEndpoint("grpc", endpoint => endpoint.ListenAt("http", ProxyFile.GrpcPort + portOffset));
         SetMemory(container, NodeMemory.Of(settings.Heap));
 
         var proxy = runner.AddOptional(container, Proxy)

@@ -29,20 +29,12 @@ internal sealed class ContainerCommands(IRocketMQNode node, NodeContainer contai
 
     public IEnumerable<NodeCommand> All()
     {
-        const string Kill = "Ends the container at once, as a crash does. Its data stays; Start brings it back.";
-        yield return new(NodeCommand.Kill, "Kill", Kill, KillAsync, static shown => shown.IsRunning)
-        {
-            Confirmation = $"Kill {node.Name}?",
-        };
-
-        const string Pause = "Stops the container's processes where they are; its connections stay open and fall silent.";
-        yield return new(NodeCommand.Pause, "Pause", Pause, PauseAsync, shown => shown.IsRunning && !node.State.IsPaused)
-        {
-            Confirmation = $"Pause {node.Name}?",
-        };
-
-        const string Resume = "Lets a paused container go on.";
-        yield return new(NodeCommand.Resume, "Resume", Resume, ResumeAsync, shown => shown.IsRunning && node.State.IsPaused);
+        var ofRun = NodeCommand.OfRun(
+            node,
+            kill: new("Ends the container at once, as a crash does. Its data stays; Start brings it back.", KillAsync),
+            pause: new("Stops the container's processes where they are; its connections stay open and fall silent.", PauseAsync),
+            resume: new("Lets a paused container go on.", ResumeAsync));
+        foreach (var command in ofRun) yield return command;
 
         var hasAddress = container.Network is not null;
         var obstacle = hasAddress ? "" : "Not possible here: the container has no address of its own. ";

@@ -16,7 +16,7 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// The processes of a container belong to the container engine, and so survive a killed AppHost. Slot N has the name rocketaspire-N and the
 /// subnet 10.231.N.0/24.
 /// </remarks>
-internal sealed class ContainerSlot
+internal sealed class ContainerSlot(ContainerProgram program, Caretaker caretaker, FileStream held, int number)
 {
     private const int Slots = 200;
 
@@ -34,21 +34,9 @@ internal sealed class ContainerSlot
     private const int RemovalAttempts = 10;
     private static readonly TimeSpan RemovalPause = TimeSpan.FromMilliseconds(300);
 
-    private readonly ContainerProgram _program;
-    private readonly FileStream _lock;
-    private readonly Caretaker _caretaker;
     private readonly List<string[]> _removals = [];
 
-    private ContainerSlot(ContainerProgram program, Caretaker caretaker, FileStream held, int number)
-    {
-        _program = program;
-        _caretaker = caretaker;
-        _lock = held;
-        Number = number;
-        caretaker.AddCleanup(RemoveAsync);
-    }
-
-    public int Number { get; }
+    public int Number => number;
 
     public string Prefix => PrefixOf(Number);
 
@@ -64,12 +52,8 @@ internal sealed class ContainerSlot
         var folder = PortBlock.Folder();
         for (var number = 0; number < Slots; number++)
         {
-            if (
-                PortBlock.TryLock(Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"containers-{number}"))) is not { } held
-            )
-            {
-                continue;
-            }
+            var lockFile = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"containers-{number}"));
+            if (PortBlock.TryLock(lockFile) is not { } held) continue;
             // Where no caretaker runs, a killed AppHost leaves containers that hold their ports.
             string[] list = ["ps", "--all", "--quiet", "--filter", "label=" + LabelOf(number)];
             foreach (var id in program.Run([.. list, "--filter", "label=" + OwnerLabel()]).Output.Split('\n'))
@@ -77,7 +61,11 @@ internal sealed class ContainerSlot
             var isForeign = program.Run(list) is { IsGood: true } left && left.Output.Trim().Length > 0;
             // A container of the application may keep the network of an earlier run.
             if (!isForeign && (!IsTaken(number) || program.Run("network", "inspect", PrefixOf(number)).IsGood))
-                return new ContainerSlot(program, caretaker, held, number);
+            {
+                var slot = new ContainerSlot(program, caretaker, held, number);
+                caretaker.AddCleanup(slot.RemoveAsync);
+                return slot;
+            }
             held.Dispose();
         }
         throw new RocketMQSettingException(
@@ -100,7 +88,7 @@ internal sealed class ContainerSlot
         // Docker removes a container that runs by killing it.
         string[] stop = ["stop", "-t", OrderlyEnd.Seconds, .. names];
         _removals.Add(stop);
-        _caretaker.AddCommand([_program.Name, .. stop]);
+        caretaker.AddCommand([program.Name, .. stop]);
         // Podman 4 removes none of several containers when one of them is gone already.
         foreach (var name in names) await ClaimAsync(["rm", "--force", name], cancellationToken).ConfigureAwait(false);
     }
@@ -109,31 +97,16 @@ internal sealed class ContainerSlot
     {
         // With --force, Podman would also remove the application's containers on this network.
         _removals.Add(["network", "rm", Network]);
-        _caretaker.AddCommand("sh", "-c", NetworkRemoval, _program.Name, Network);
-        if ((await _program.RunAsync(["network", "inspect", Network], cancellationToken).ConfigureAwait(false)).IsGood) return;
+        caretaker.AddCommand("sh", "-c", NetworkRemoval, program.Name, Network);
+        if ((await program.RunAsync(["network", "inspect", Network], cancellationToken).ConfigureAwait(false)).IsGood) return;
         // Nodes use IP addresses. Podman's DNS server would keep running after the network's last container.
-        IEnumerable<string> more = _program.Name == "podman" ? ["--disable-dns"] : [];
-        var answer = await _program
-            .RunAsync(
-                [
-                    "network",
-                    "create",
-                    "--subnet",
-                    Subnet,
-                    "--gateway",
-                    AddressOf(1),
-                    "--ip-range",
-                    AddressOf(FirstOfOthers) + "/25",
-                    .. more,
-                    Network,
-                ],
-                cancellationToken
-            )
-            .ConfigureAwait(false);
+        IEnumerable<string> more = program.Name == "podman" ? ["--disable-dns"] : [];
+        string[] addresses = ["--subnet", Subnet, "--gateway", AddressOf(1), "--ip-range", AddressOf(FirstOfOthers) + "/25"];
+        var answer = await program.RunAsync(["network", "create", .. addresses, .. more, Network], cancellationToken).ConfigureAwait(false);
         if (!answer.IsGood)
         {
             throw new RocketMQSettingException(
-                $"--engine container: {_program.Name} can't create a network {Subnet}: {answer.Reason}; let this user do so, or use "
+                $"--engine container: {program.Name} can't create a network {Subnet}: {answer.Reason}; let this user do so, or use "
                     + $"--network host"
             );
         }
@@ -146,12 +119,12 @@ internal sealed class ContainerSlot
         if (!keeps) await ClaimAsync(["volume", "rm", "--force", .. names], cancellationToken).ConfigureAwait(false);
         foreach (var name in names)
         {
-            if (keeps && (await _program.RunAsync(["volume", "inspect", name], cancellationToken).ConfigureAwait(false)).IsGood) continue;
-            var answer = await _program.RunAsync(["volume", "create", name], cancellationToken).ConfigureAwait(false);
+            if (keeps && (await program.RunAsync(["volume", "inspect", name], cancellationToken).ConfigureAwait(false)).IsGood) continue;
+            var answer = await program.RunAsync(["volume", "create", name], cancellationToken).ConfigureAwait(false);
             if (!answer.IsGood)
             {
                 throw new RocketMQSettingException(
-                    $"--engine container: {_program.Name} can't create a volume: {answer.Reason}; give a folder with --data-path DIR"
+                    $"--engine container: {program.Name} can't create a volume: {answer.Reason}; give a folder with --data-path DIR"
                 );
             }
         }
@@ -174,8 +147,8 @@ internal sealed class ContainerSlot
     private async Task ClaimAsync(string[] removal, CancellationToken cancellationToken)
     {
         _removals.Add(removal);
-        _caretaker.AddCommand([_program.Name, .. removal]);
-        await _program.RunAsync(removal, cancellationToken).ConfigureAwait(false);
+        caretaker.AddCommand([program.Name, .. removal]);
+        await program.RunAsync(removal, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task RemoveAsync()
@@ -184,11 +157,11 @@ internal sealed class ContainerSlot
         {
             for (var attempt = 0; attempt < RemovalAttempts; attempt++)
             {
-                foreach (var removal in _removals) await _program.RunAsync(removal).ConfigureAwait(false);
+                foreach (var removal in _removals) await program.RunAsync(removal).ConfigureAwait(false);
                 // The engine does not remove a container that it is just creating, such as a proxy that starts at that moment.
-                var left = await _program.RunAsync(["ps", "--all", "--quiet", "--filter", $"name=^{Prefix}-"]).ConfigureAwait(false);
+                var left = await program.RunAsync(["ps", "--all", "--quiet", "--filter", $"name=^{Prefix}-"]).ConfigureAwait(false);
                 // A container of the application holds the network until the control plane has removed it.
-                var network = await _program.RunAsync(["network", "inspect", Network]).ConfigureAwait(false);
+                var network = await program.RunAsync(["network", "inspect", Network]).ConfigureAwait(false);
                 if (left.Output.Trim().Length == 0 && !network.IsGood) break;
                 await Task.Delay(RemovalPause).ConfigureAwait(false);
             }
@@ -197,7 +170,7 @@ internal sealed class ContainerSlot
         {
             // The container engine was uninstalled, so nothing is left to remove.
         }
-        await _lock.DisposeAsync().ConfigureAwait(false);
+        await held.DisposeAsync().ConfigureAwait(false);
     }
 
     private static bool IsTaken(int number)

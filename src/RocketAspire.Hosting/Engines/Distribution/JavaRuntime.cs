@@ -42,9 +42,8 @@ internal sealed record JavaRuntime(string Executable, int Major)
         if (from < 0) return null;
         var text = told.AsSpan(from + " version \"".Length);
         if (text.StartsWith("1.", StringComparison.Ordinal)) text = text[2..];
-        var end = 0;
-        while (end < text.Length && char.IsAsciiDigit(text[end])) end++;
-        return int.TryParse(text[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var major) ? major : null;
+        var digits = text.IndexOfAnyExceptInRange('0', '9') is >= 0 and var end ? text[..end] : text;
+        return int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var major) ? major : null;
     }
 
     private static string Locate(string? javaHome, string? path)

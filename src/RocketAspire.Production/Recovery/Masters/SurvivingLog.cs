@@ -6,23 +6,17 @@ using RocketAspire.Clusters.Doctor.Replication;
 namespace RocketAspire.Production.Recovery.Masters;
 
 /// <summary>Where the queues of a slave end while its master is down.</summary>
-internal sealed class SurvivingLog
+internal sealed class SurvivingLog(RocketMQAdmin admin, string address, CancellationToken token)
 {
     private readonly ConcurrentDictionary<(string Topic, int Queue), long> _ends = [];
     private readonly Dictionary<(string Topic, int Queue), DateTimeOffset> _lastStoredAt = [];
-    private readonly RocketMQAdmin _admin;
-    private readonly string _address;
-    private readonly CancellationToken _token;
-
-    private SurvivingLog(RocketMQConnection connection, string address, CancellationToken token) =>
-        (_admin, _address, _token) = (new(connection), address, token);
 
     /// <summary>The slave has all that its master stored before this time. Null when no queue tells a time.</summary>
     public DateTimeOffset? LastStoredAt { get; private set; }
 
     public static async Task<SurvivingLog> ReadAsync(RocketMQConnection connection, string address, CancellationToken token)
     {
-        var log = new SurvivingLog(connection, address, token);
+        var log = new SurvivingLog(new(connection), address, token);
         var queries = new BrokerQueries(connection, token);
         var topics = (await queries.TopicsAsync(address)).Keys.ToList();
         var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token);
@@ -43,7 +37,7 @@ internal sealed class SurvivingLog
     public async Task<Dictionary<OffsetKey, long>> EndsBeforeAsync(IReadOnlyDictionary<OffsetKey, long> offsets)
     {
         var keys = offsets.Keys.Where(key => offsets[key] > 0).ToList();
-        var ends = await FewAtATime.SelectAsync(keys, key => EndAsync(key.Topic, key.Queue), _token);
+        var ends = await FewAtATime.SelectAsync(keys, key => EndAsync(key.Topic, key.Queue), token);
         return keys.Zip(ends).Where(one => offsets[one.First] > one.Second).ToDictionary();
     }
 
@@ -55,7 +49,7 @@ internal sealed class SurvivingLog
         // For a time after a queue's last message, RocketMQ 4 would answer with that message.
         var hasEndedBefore = _lastStoredAt.TryGetValue((topic, queue), out var ofQueue) && ofQueue < last - beforeLast;
         if (end == 0 || hasEndedBefore) return end;
-        var found = await _admin.Topics.SearchOffsetAsync(_address, topic, queue, last - beforeLast, _token);
+        var found = await admin.Topics.SearchOffsetAsync(address, topic, queue, last - beforeLast, token);
         return Math.Clamp(found, 0, end);
     }
 
@@ -64,7 +58,7 @@ internal sealed class SurvivingLog
         if (_ends.TryGetValue((topic, queue), out var known)) return known;
         try
         {
-            return _ends[(topic, queue)] = await _admin.GetMaxOffsetAsync(_address, topic, queue, _token);
+            return _ends[(topic, queue)] = await admin.GetMaxOffsetAsync(address, topic, queue, token);
         }
         catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
         {

@@ -16,8 +16,7 @@ public sealed class BaseTests
         string[] before;
         await using (var node = await MetadataNode.OpenAsync(_device))
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
             node.Fill(3);
             await node.ConfirmAsync();
@@ -56,8 +55,7 @@ public sealed class BaseTests
     {
         await using var leader = await LeaderWithoutItsFirstFilesAsync();
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         for (var i = 0; i < 20; i++) Assert.Null(await node.PutTopicAsync($"stranger-{i}"));
         node.LoseLead(1);
         await node.Metadata.ImportAsync(leader.Metadata.Export());
@@ -107,8 +105,7 @@ public sealed class BaseTests
 
         static async Task OldLifeAsync(MetadataNode node)
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("before"));
             node.LoseLead(1);
         }
@@ -136,8 +133,7 @@ public sealed class BaseTests
     {
         await using (var node = await MetadataNode.OpenAsync(_device))
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
             node.Fill(3);
             Assert.Null(await node.PutTopicAsync("later"));
@@ -158,8 +154,7 @@ public sealed class BaseTests
     {
         await using (var node = await MetadataNode.OpenAsync(_device))
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
         }
 
@@ -167,8 +162,7 @@ public sealed class BaseTests
         _device.DeleteDirectory(MetadataNode.Root + "/consumequeue");
         foreach (var name in _device.List(MetadataNode.Root)) _device.DeleteFile(Path.Combine(MetadataNode.Root, name.Name));
         await using var leader = await MetadataNode.OpenAsync();
-        leader.Confirms = true;
-        await leader.LeadAsync(1);
+        await leader.LeadAndConfirmAsync(1);
         Assert.Null(await leader.PutTopicAsync("of-the-group"));
         await using var again = await MetadataNode.OpenAsync(_device);
         Assert.Null(again.Live.Topics.Find("orders"));
@@ -180,8 +174,7 @@ public sealed class BaseTests
     public async Task A_leader_whose_log_lost_what_its_tables_hold_writes_them_anew()
     {
         await using var node = await MetadataNode.OpenAsync(_device);
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         Assert.Null(await node.PutTopicAsync("kept"));
         var end = node.Store.MaxPhysicalOffset;
         for (var i = 0; i < 5; i++) Assert.Null(await node.PutTopicAsync($"lost-{i}"));
@@ -194,8 +187,7 @@ public sealed class BaseTests
         var bytes = new byte[end];
         Assert.Equal(end, node.Store.ReadRaw(0, bytes));
         forced.Store.AppendRaw(0, bytes);
-        forced.Confirms = true;
-        await forced.LeadAsync(2);
+        await forced.LeadAndConfirmAsync(2);
         Assert.Null(await forced.PutTopicAsync("new"));
         await forced.ConfirmAsync();
         await using var other = await MetadataNode.OpenAsync();
@@ -220,8 +212,7 @@ public sealed class BaseTests
 
         await using var leader = await MetadataNode.OpenAsync(_device);
         Assert.Null(leader.Live.Topics.Find("orders"));
-        leader.Confirms = true;
-        await leader.LeadAsync(1);
+        await leader.LeadAndConfirmAsync(1);
         Assert.Null(await leader.PutTopicAsync("new"));
         Assert.Null(await MetadataNode.ChangeAsync(leader.Metadata.Commits.Groups, static () => { }));
         await using var follower = await MetadataNode.OpenAsync();
@@ -236,8 +227,7 @@ public sealed class BaseTests
     private static async Task<MetadataNode> LeaderWithoutItsFirstFilesAsync()
     {
         var leader = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        leader.Confirms = true;
-        await leader.LeadAsync(2);
+        await leader.LeadAndConfirmAsync(2);
         Assert.Null(await leader.PutTopicAsync("before"));
         leader.Live.ConsumerOffsets.Commit("consumers", "before", 0, 5);
         leader.Fill(3);

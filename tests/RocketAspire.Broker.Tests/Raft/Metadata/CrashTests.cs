@@ -48,8 +48,7 @@ public sealed class CrashTests
         var device = new PowerLossDevice();
         await using (var node = await MetadataNode.OpenAsync(device))
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             await MetadataLife.LiveAsync(node, new Random(6), 20, []);
             await node.Metadata.SaveAsync();
             await MetadataLife.LiveAsync(node, new Random(7), 20, []);

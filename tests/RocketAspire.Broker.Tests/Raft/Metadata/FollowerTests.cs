@@ -38,15 +38,13 @@ public sealed class FollowerTests
     {
         await using var first = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
         await using var second = await MetadataNode.OpenAsync();
-        first.Confirms = true;
-        await first.LeadAsync(1);
+        await first.LeadAndConfirmAsync(1);
         await MetadataLife.LiveAsync(first, new Random(2), 40, []);
         first.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 41);
         await MetadataNode.ChangeAsync(first.Metadata.Commits.ConsumerOffsets, static () => { });
         await second.FollowAsync(first);
         first.LoseLead(1);
-        second.Confirms = true;
-        await second.LeadAsync(2);
+        await second.LeadAndConfirmAsync(2);
         Assert.Equal(41, second.Live.ConsumerOffsets.Query("consumers", "orders", 0));
         Assert.Null(await second.PutTopicAsync("orders"));
         await first.FollowAsync(second);
@@ -57,8 +55,7 @@ public sealed class FollowerTests
     public async Task Replay_from_any_older_position_ends_with_the_same_tables()
     {
         await using var leader = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        leader.Confirms = true;
-        await leader.LeadAsync(1);
+        await leader.LeadAndConfirmAsync(1);
         var positions = new List<ReadOnlyMemory<byte>> { leader.Metadata.Export() };
         var random = new Random(3);
         for (var i = 0; i < 20; i++)
@@ -84,8 +81,7 @@ public sealed class FollowerTests
         string[] before;
         await using (var node = await MetadataNode.OpenAsync(device, new ManualTimeProvider()))
         {
-            node.Confirms = true;
-            await node.LeadAsync(1);
+            await node.LeadAndConfirmAsync(1);
             await MetadataLife.LiveAsync(node, new Random(4), 60, []);
             await node.ConfirmAsync();
             before = MetadataNode.Picture(node.Metadata.Committed);
@@ -101,8 +97,7 @@ public sealed class FollowerTests
     public async Task A_record_that_is_no_change_of_a_table_is_passed_over()
     {
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         foreach (
             var body in (string[])
                 ["no json", "{}", "{\"table\":\"unknown.json\",\"set\":{\"a\":1}}", "{\"table\":\"topics.json\",\"set\":5}"]

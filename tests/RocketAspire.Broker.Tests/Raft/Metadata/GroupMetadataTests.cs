@@ -63,9 +63,7 @@ public sealed partial class GroupMetadataTests
         Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, "orders"));
         Assert.Contains("orders", await group.TopicsAsync());
         Assert.DoesNotContain(TopicNames.Metadata, await group.TopicsAsync());
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        await group.LedAsync(term);
+        await group.FailOverAsync(leader);
         Assert.Contains("orders", await group.TopicsAsync());
     }
 

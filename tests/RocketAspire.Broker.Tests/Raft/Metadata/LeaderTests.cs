@@ -33,7 +33,7 @@ public sealed class LeaderTests
         await node.LeadAsync(1);
         var created = node.PutTopicAsync("orders");
         var send = MetadataNode.ChangeAsync(node.Metadata.Commits.Topics, () =>
-            Assert.NotNull(node.Live.Topics.CreateFromTemplate("orders", "TBW102", 4, 0))
+            Assert.NotNull(node.Live.Topics.CreateFromTemplate("orders", "TBW102", 4, 0, out _))
         );
         Assert.False(send.IsCompleted);
         await node.ConfirmAsync();
@@ -47,8 +47,7 @@ public sealed class LeaderTests
     public async Task Lost_leadership_is_an_error_and_puts_the_tables_back()
     {
         await using var node = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         Assert.Null(await node.PutTopicAsync("kept", queues: 1));
         node.Live.ConsumerOffsets.Commit("consumers", "kept", 0, 3);
         node.Confirms = false;
@@ -64,7 +63,7 @@ public sealed class LeaderTests
         );
         Assert.Equal(before, MetadataNode.Picture(node.Live));
         Assert.Equal(ResponseCode.ServiceNotAvailable, (await node.PutTopicAsync("late"))!.Value.Code);
-        Assert.Null(node.Live.Topics.CreateFromTemplate("late", "TBW102", 4, 0));
+        Assert.Null(node.Live.Topics.CreateFromTemplate("late", "TBW102", 4, 0, out _));
     }
 
     [Fact]
@@ -84,8 +83,7 @@ public sealed class LeaderTests
     public async Task A_change_begun_in_an_earlier_term_is_not_answered_as_made()
     {
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         var commit = node.Metadata.Commits.Topics;
         Assert.Null(commit.Begin(out var ticket));
         node.LoseLead(1);
@@ -174,8 +172,7 @@ public sealed class LeaderTests
     public async Task Changes_that_nobody_waits_for_are_committed_at_once()
     {
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         node.Live.Topics.GetOrCreate("%RETRY%consumers", 1, PermName.ReadWrite, 0);
         node.Live.Groups.Find("consumers");
         await Eventually.TrueAsync("the retry topic to be committed", () =>
@@ -258,8 +255,7 @@ public sealed class LeaderTests
     public async Task A_request_that_commits_an_offset_does_not_wait_for_the_batch()
     {
         await using var node = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         Assert.Null(
             await MetadataNode.ChangeAsync(node.Metadata.Commits.ConsumerOffsets, () =>
                 node.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 7)
@@ -272,8 +268,7 @@ public sealed class LeaderTests
     public async Task A_large_change_is_several_records_and_all_of_them_are_waited_for()
     {
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         var topics = Enumerable.Range(0, 100).Select(static i => new TopicConfig { TopicName = $"topic-{i}" }).ToArray();
         Assert.Null(await MetadataNode.ChangeAsync(node.Metadata.Commits.Topics, () => node.Live.Topics.Put(topics)));
         Assert.All(topics, topic => Assert.Equal(topic, node.Metadata.Committed.Topics.Find(topic.TopicName)));
@@ -284,8 +279,7 @@ public sealed class LeaderTests
     public async Task Many_writers_at_once_all_get_their_topics()
     {
         await using var node = await MetadataNode.OpenAsync();
-        node.Confirms = true;
-        await node.LeadAsync(1);
+        await node.LeadAndConfirmAsync(1);
         var created = await Task.WhenAll(
             Enumerable
                 .Range(0, 16)

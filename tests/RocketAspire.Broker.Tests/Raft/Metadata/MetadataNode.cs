@@ -112,6 +112,13 @@ internal sealed class MetadataNode : IAsyncDisposable
         Metadata.Lead(term);
     }
 
+    /// <summary>Leads, and confirms each record from now on.</summary>
+    public Task LeadAndConfirmAsync(int term)
+    {
+        Confirms = true;
+        return LeadAsync(term);
+    }
+
     public void LoseLead(int term)
     {
         Store.CloseAppends();

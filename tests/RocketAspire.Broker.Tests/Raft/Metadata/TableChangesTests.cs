@@ -98,7 +98,7 @@ public sealed class TableChangesTests
         foreach (var table in tables.All) table.Close();
         var before = tables.All.Select(static table => Encoding.UTF8.GetString(table.ToJson())).ToArray();
         tables.Topics.Put(new TopicConfig { TopicName = "orders" });
-        Assert.Null(tables.Topics.CreateFromTemplate("orders", "TBW102", 4, 0));
+        Assert.Null(tables.Topics.CreateFromTemplate("orders", "TBW102", 4, 0, out _));
         Assert.Equal("%RETRY%consumers", tables.Topics.GetOrCreate("%RETRY%consumers", 1, 6, 0).TopicName);
         Assert.False(tables.Topics.Remove("BenchmarkTest"));
         tables.Topics.Touch();

@@ -1,0 +1,157 @@
+using Microsoft.Extensions.Logging;
+using RocketAspire.Broker.Settings;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Broker.AclV1;
+
+/// <summary>The requests that read and change the files of rules.</summary>
+/// <remarks>
+/// Source:
+/// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/processor/AdminBrokerProcessor.java
+/// </remarks>
+internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILogger logger)
+{
+    private const string NotEnabled = "aclEnable is false at this broker";
+
+    /// <summary>UPDATE_AND_CREATE_ACL_CONFIG (50): adds or changes an account in its file.</summary>
+    public RemotingCommand PutAccount(RemotingConnection connection, RemotingCommand request, CreateAccessConfigRequestHeader header)
+    {
+        if (acl is null) return request.CreateResponse(ResponseCode.UpdateAndCreateAclConfigFailed, NotEnabled);
+        try
+        {
+            acl.Update(new AclV1AccountConfig
+            {
+                AccessKey = header.AccessKey,
+                SecretKey = header.SecretKey,
+                WhiteRemoteAddress = header.WhiteRemoteAddress,
+                Admin = header.Admin,
+                DefaultTopicPerm = header.DefaultTopicPerm,
+                DefaultGroupPerm = header.DefaultGroupPerm,
+                TopicPerms = Split(header.TopicPerms),
+                GroupPerms = Split(header.GroupPerms),
+            });
+        }
+        catch (AclV1Exception e)
+        {
+            return request.CreateResponse(ResponseCode.UpdateAndCreateAclConfigFailed, e.Message);
+        }
+
+        AclV1Log.AccountChanged(logger, header.AccessKey, connection.RemoteAddress);
+        return request.CreateResponse(ResponseCode.Success);
+    }
+
+    /// <summary>DELETE_ACL_CONFIG (51): takes an account out of its file.</summary>
+    public RemotingCommand DeleteAccount(RemotingConnection connection, RemotingCommand request)
+    {
+        if (request.ExtFields["accessKey"] is not { } accessKey)
+            return request.CreateResponse(ResponseCode.SystemError, "header field accessKey is missing");
+        if (acl is null) return request.CreateResponse(ResponseCode.DeleteAclConfigFailed, NotEnabled);
+        try
+        {
+            if (!acl.Delete(accessKey))
+            {
+                return request.CreateResponse(
+                    ResponseCode.DeleteAclConfigFailed,
+                    $"The accesskey[{accessKey}] corresponding to accessConfig has been deleted failed."
+                );
+            }
+        }
+        catch (AclV1Exception e)
+        {
+            return request.CreateResponse(ResponseCode.DeleteAclConfigFailed, e.Message);
+        }
+
+        AclV1Log.AccountChanged(logger, accessKey, connection.RemoteAddress);
+        return request.CreateResponse(ResponseCode.Success);
+    }
+
+    /// <summary>UPDATE_GLOBAL_WHITE_ADDRS_CONFIG (53): whose requests pass without an account.</summary>
+    public RemotingCommand PutWhiteAddresses(RemotingConnection connection, RemotingCommand request)
+    {
+        if (request.ExtFields["globalWhiteAddrs"] is not { } text)
+            return request.CreateResponse(ResponseCode.SystemError, "header field globalWhiteAddrs is missing");
+        if (acl is null) return request.CreateResponse(ResponseCode.UpdateGlobalWhiteAddrsConfigFailed, NotEnabled);
+        try
+        {
+            if (!acl.UpdateWhiteAddresses(Split(text)!, request.ExtFields["aclFileFullPath"]))
+            {
+                return request.CreateResponse(
+                    ResponseCode.UpdateGlobalWhiteAddrsConfigFailed,
+                    $"The globalWhiteAddresses[{text}] has been updated failed."
+                );
+            }
+        }
+        catch (AclV1Exception e)
+        {
+            return request.CreateResponse(ResponseCode.UpdateGlobalWhiteAddrsConfigFailed, e.Message);
+        }
+
+        AclV1Log.WhiteAddressesChanged(logger, connection.RemoteAddress);
+        return request.CreateResponse(ResponseCode.Success);
+    }
+
+    /// <summary>GET_BROKER_CLUSTER_ACL_INFO (52): how often each file of rules has changed.</summary>
+    /// <remarks>
+    /// Sources: AdminBrokerProcessor and
+    /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/GetBrokerAclConfigResponseHeader.java.
+    /// Without ACL Apache's broker doesn't answer at all.
+    /// </remarks>
+    public RemotingCommand GetVersions(RemotingCommand request)
+    {
+        if (acl is null) return request.CreateResponse(ResponseCode.SystemError, NotEnabled);
+        var all = new FastJsonWriter();
+        var own = new FastJsonWriter();
+        var version = DataVersion.Zero;
+        all.StartObject();
+        foreach (var file in acl.Rules.Files)
+        {
+            all.Key(file.Path);
+            file.Version.Write(all);
+            if (file.Path == acl.DefaultFile) version = file.Version;
+        }
+
+        all.EndObject();
+        version.Write(own);
+        var response = request.CreateResponse(ResponseCode.Success);
+        response.ExtFields.Add("version", own.ToString());
+        response.ExtFields.Add("allAclFileVersion", all.ToString());
+        response.ExtFields.Add("brokerName", address.BrokerName);
+        response.ExtFields.Add("brokerAddr", address.Text);
+        response.ExtFields.Add("clusterName", address.ClusterName);
+        return response;
+    }
+
+    /// <summary>LIST_ACCOUNTS (7305): the accounts in force and the white addresses, without secrets, to an admin.</summary>
+    /// <remarks>Apache's GET_BROKER_CLUSTER_ACL_CONFIG (54), which exposed secrets, is gone since 4.9.8, and so it is here.</remarks>
+    public RemotingCommand ListAccounts(RemotingCommand request) =>
+        acl is null
+            ? request.CreateResponse(ResponseCode.SystemError, NotEnabled)
+            : request.CreateResponse(ResponseCode.Success, body: Config(acl.Rules).Encode());
+
+    private static AclConfig Config(AclV1Rules rules) => new(
+        [.. rules.Files.SelectMany(static file => file.White).Select(static rule => rule.Text).Distinct()],
+        // The first account of a name counts, as it does when requests are checked.
+        [.. rules.Files.SelectMany(static file => file.Accounts).DistinctBy(static account => account.AccessKey).Select(Tell)]);
+
+    private static AclAccountInfo Tell(AclV1Account account) => new(account.AccessKey)
+    {
+        WhiteRemoteAddress = account.White.Text,
+        Admin = account.Admin,
+        DefaultTopicPerm = account.DefaultTopic.Text(),
+        DefaultGroupPerm = account.DefaultGroup.Text(),
+        TopicPerms = [.. account.Topics.Select(static pair => $"{pair.Key}={pair.Value.Text()}")],
+        GroupPerms = [.. account.Groups.Select(static pair => $"{pair.Key}={pair.Value.Text()}")],
+    };
+
+    /// <summary>As Java splits: empty pieces at the end are left out.</summary>
+    private static IReadOnlyList<string>? Split(string? text)
+    {
+        if (text is null) return null;
+        var parts = text.Split(',').ToList();
+        while (parts.Count > 1 && parts[^1].Length == 0) parts.RemoveAt(parts.Count - 1);
+        return parts is [""] ? [] : parts;
+    }
+}
