@@ -63,7 +63,7 @@ internal sealed class RequestTable(
             .. Lite(pop, lite),
             .. Clients(check, filters),
             .. Offsets(liteGroups, pop.Offsets),
-            .. Consumption(liteGroups, pop.Offsets),
+            .. Consumption(liteGroups),
             .. Topics(registration, replication.Writes),
             .. Groups(liteGroups, pop.Offsets),
             .. Admin(admission, holds, replication),
@@ -121,41 +121,37 @@ internal sealed class RequestTable(
         yield return Send(RequestCode.SendMessage);
         yield return Send(RequestCode.SendMessageV2);
         yield return Send(RequestCode.SendBatchMessage);
-        yield return new RecallMessageProcessor(tables.Topics, services.Writer, timers, _address, _liveOptions, _time);
+        var recalls = new RecallMessageProcessor(tables.Topics, services.Writer, timers, _address, _liveOptions, _time);
+        yield return Of<RecallMessageRequestHeader>(RequestCode.RecallMessage, recalls.ProcessAsync);
         foreach (var reply in new[] { RequestCode.SendReplyMessage, RequestCode.SendReplyMessageV2 })
             yield return new SendReplyMessageProcessor(reply, check, services.Writer, clients.Producers, _address, _liveOptions, _time);
 
-        yield return new ConsumerSendMsgBackProcessor(
-            _store,
-            tables.Groups,
-            check,
-            services.Writer,
-            commits.Topics,
-            measurements.Stats,
-            _liveOptions
-        );
+        var sendBacks = new ConsumerSendMsgBackProcessor(
+            _store, tables.Groups, check, services.Writer, commits.Topics, measurements.Stats, _liveOptions);
+        yield return Of<ConsumerSendMsgBackRequestHeader>(RequestCode.ConsumerSendMsgBack, sendBacks.ProcessAsync);
     }
 
     private IEnumerable<IRequestProcessor> Pulls(PullHoldTable holds, FilterFactory filters)
     {
         var inquiry = new SubscriptionInquiry(clients.Consumers, _time);
-        var subscriptions = new SubscriptionResolver(clients.Consumers, inquiry, filters);
-        var check = new PullCheck(tables.Topics, tables.Groups, subscriptions, filters, _liveOptions);
+        var check = new PullCheck(tables.Topics, tables.Groups, clients.Consumers, inquiry, filters, _liveOptions);
         var reader = new PullReader(_store, tables.ConsumerOffsets, Outdated(), measurements, _liveOptions, _time, _logger);
         PullMessageProcessor Pull(int code) => new(code, check, inquiry, reader, holds, _store, _liveOptions);
         yield return Using(Pull(RequestCode.PullMessage));
         yield return Using(Pull(RequestCode.LitePullMessage));
-        yield return new ViewMessageByIdProcessor(_store);
-        yield return Current(new QueryMessageProcessor(_store, _liveOptions));
-        yield return Current(new QueryConsumeQueueProcessor(_store, clients.Consumers));
+        var queries = new MessageQueries(_store, clients.Consumers, _liveOptions);
+        yield return Of<ViewMessageRequestHeader>(RequestCode.ViewMessageById, queries.GetByOffset);
+        yield return Current(Of<QueryMessageRequestHeader>(RequestCode.QueryMessage, queries.GetByKey));
+        yield return Current(Of<QueryConsumeQueueRequestHeader>(RequestCode.QueryConsumeQueue, queries.GetQueueEntries));
     }
 
     private IEnumerable<IRequestProcessor> Transactions()
     {
         var transactions = services.Transactions.Table;
         var ends = new TransactionEnds(services.Writer, transactions, _address, _liveOptions, measurements.Events, _time, _logger);
-        yield return new EndTransactionProcessor(_store, services.Writer, ends, _liveOptions, _time, _logger);
-        yield return new ResumeCheckHalfMessageProcessor(_store, services.Writer, transactions);
+        var requests = new TransactionRequests(_store, services.Writer, transactions, ends, _liveOptions, _time, _logger);
+        yield return Of<EndTransactionRequestHeader>(RequestCode.EndTransaction, requests.EndAsync);
+        yield return Of<ResumeCheckHalfMessageRequestHeader>(RequestCode.ResumeCheckHalfMessage, requests.ResumeAsync);
     }
 
     private IEnumerable<IRequestProcessor> Lite(PopService pop, LiteService lite)
@@ -176,24 +172,28 @@ internal sealed class RequestTable(
     private IEnumerable<IRequestProcessor> Pops(PopService pop, LiteService lite)
     {
         yield return Current(new PopMessageProcessor(pop.Check, pop.Reader, pop.Commit, pop.HeldPops, _liveOptions, measurements, _time));
-        yield return Using(new AckMessageProcessor(pop.Check, pop.Acks, pop.Commit, lite));
-        yield return Using(new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit, _rules));
-        yield return Using(new ChangeMessageInvisibletimeProcessor(pop.Check, pop.Acks, pop.Commit, lite, _rules));
-        yield return Current(new PeekMessageProcessor(pop.Check, pop.Positions, pop.RetryTopics, _store, tables.Topics, _liveOptions));
-        var probe = new PopProbe(pop.Positions, pop.RetryTopics, pop.Orders, _store, tables.Topics, _time);
-        yield return Current(new NotificationProcessor(pop.Check, probe, pop.RetryTopics, pop.HeldNotifications, _liveOptions, _time));
-        yield return new PollingInfoProcessor(pop.Check, pop.HeldPops);
-        yield return new QueryAssignmentProcessor(pop.Modes, pop.Queues, clients.Consumers, _liveOptions);
-        yield return new SetMessageRequestModeProcessor(pop.Modes, pop.ModeFile, _liveOptions);
+        var acks = new AckRequests(pop.Check, pop.Acks, pop.Commit, lite, _rules);
+        yield return Using(Of<AckMessageRequestHeader>(RequestCode.AckMessage, acks.AcknowledgeAsync));
+        yield return Using(Of(RequestCode.BatchAckMessage, acks.AcknowledgeBatchAsync));
+        yield return Using(Of<ChangeInvisibleTimeRequestHeader>(RequestCode.ChangeMessageInvisibletime, acks.ChangeInvisibleTimeAsync));
+        var peeks = new PeekRequests(pop, _store, tables.Topics, _liveOptions);
+        yield return Current(Of<PeekMessageRequestHeader>(RequestCode.PeekMessage, peeks.Peek));
+        yield return Current(new NotificationProcessor(
+            pop.Check, pop.Positions, pop.RetryTopics, pop.Orders, pop.HeldNotifications, _store, tables.Topics, _liveOptions, _time));
+        yield return Of<PollingInfoRequestHeader>(RequestCode.PollingInfo, peeks.CountHeld);
+        var assignments = new AssignmentRequests(pop.Modes, pop.ModeFile, pop.Queues, clients.Consumers, _liveOptions);
+        yield return Of(RequestCode.QueryAssignment, assignments.AssignAsync);
+        yield return Of(RequestCode.SetMessageRequestMode, assignments.SetModeAsync);
         yield return OfBody(RequestCode.GetAllMessageRequestMode, pop.Modes.ToJson);
     }
 
     private IEnumerable<IRequestProcessor> Clients(SendCheck check, FilterFactory filters)
     {
-        yield return new HeartBeatProcessor(clients.Producers, clients.Consumers, tables.Groups, check, filters, _rules, _logger);
-        yield return new UnregisterClientProcessor(clients.Producers, clients.Consumers);
-        yield return new ProxiedConsumersProcessor(clients.Consumers.Proxied);
-        yield return new CheckClientConfigProcessor(filters);
+        var heartbeats = new HeartbeatRequests(clients.Producers, clients.Consumers, tables.Groups, check, filters, _rules, _logger);
+        yield return Of(RequestCode.HeartBeat, heartbeats.Register);
+        yield return Of<UnregisterClientRequestHeader>(RequestCode.UnregisterClient, heartbeats.Unregister);
+        yield return Of(RequestCode.ProxiedConsumers, heartbeats.RegisterProxied);
+        yield return Of(RequestCode.CheckClientConfig, heartbeats.CheckFilter);
         var connections = new ConnectionRequests(clients.Producers, clients.Consumers, _time);
         yield return Of<ConsumerGroupRequestHeader>(RequestCode.GetConsumerListByGroup, connections.GetConsumerIds);
         yield return Of<ConsumerGroupRequestHeader>(RequestCode.GetConsumerConnectionList, connections.GetConsumers);
@@ -207,9 +207,13 @@ internal sealed class RequestTable(
 
     private IEnumerable<IRequestProcessor> Offsets(LiteGroups liteGroups, ReportedOffsets reported)
     {
-        yield return Current(new QueryConsumerOffsetProcessor(reported, _store, new RecentMessages(_store, _liveOptions), _rules));
-        yield return Using(new UpdateConsumerOffsetProcessor(
-            tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, Outdated(), _rules, storeAtFollower));
+        var offsets = new OffsetRequests(
+            tables.Topics, tables.Groups, tables.ConsumerOffsets, reported, Outdated(), clients.Consumers, liteGroups, _store,
+            commits.ConsumerOffsets, _liveOptions, storeAtFollower);
+        yield return Current(Of<QueryConsumerOffsetRequestHeader>(RequestCode.QueryConsumerOffset, offsets.Get));
+        yield return Using(Of<UpdateConsumerOffsetRequestHeader>(RequestCode.UpdateConsumerOffset, offsets.Update));
+        yield return Of<QueryCorrectionOffsetRequestHeader>(RequestCode.QueryCorrectionOffset, offsets.GetCorrections);
+        yield return Of<CloneGroupOffsetRequestHeader>(RequestCode.CloneGroupOffset, offsets.CloneAsync);
         var queues = new QueueRequests(_store, _rules);
         yield return Current(Of<SearchOffsetRequestHeader>(RequestCode.SearchOffsetByTimestamp, queues.SearchOffset));
         yield return Current(Of<TopicQueueRequestHeader>(RequestCode.GetMaxOffset, queues.GetMaxOffset));
@@ -218,20 +222,14 @@ internal sealed class RequestTable(
     }
 
     /// <summary>What admin tools ask about consumers, or ask of them.</summary>
-    private IEnumerable<IRequestProcessor> Consumption(LiteGroups liteGroups, ReportedOffsets reported)
+    private IEnumerable<IRequestProcessor> Consumption(LiteGroups liteGroups)
     {
-        var topics = tables.Topics;
-        var offsets = tables.ConsumerOffsets;
         var calls = new ClientCalls(clients.Consumers, _store, _address);
         yield return Of<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo, calls.GetRunningInfoAsync);
         yield return Of<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly, calls.ConsumeDirectlyAsync);
-        yield return Current(Using(new InvokeBrokerToResetOffsetProcessor(
-            tables, clients.Consumers, liteGroups, _store, _address, _liveOptions, _logger)));
-        yield return new InvokeBrokerToGetConsumerStatusProcessor(clients.Consumers);
-        yield return Current(new QueryConsumeTimeSpanProcessor(topics, offsets, liteGroups, _store, _address, _time));
-        yield return new QueryCorrectionOffsetProcessor(offsets, _store);
-        yield return new CloneGroupOffsetProcessor(
-            topics, offsets, reported, clients.Consumers, liteGroups, commits.ConsumerOffsets, _liveOptions);
+        var resets = new InvokeBrokerToResetOffsetProcessor(tables, clients.Consumers, liteGroups, _store, _address, _liveOptions, _logger);
+        yield return Current(Using(Of<ResetOffsetRequestHeader>(RequestCode.InvokeBrokerToResetOffset, resets.Process)));
+        yield return Of<GetConsumerStatusRequestHeader>(RequestCode.InvokeBrokerToGetConsumerStatus, calls.GetOffsetsAsync);
     }
 
     private IEnumerable<IRequestProcessor> Topics(NameServerRegistration registration, IReplicatedWrites writes)
@@ -239,14 +237,14 @@ internal sealed class RequestTable(
         var topics = tables.Topics;
         var remover = new TopicRemover(tables, commits, _store, services.Writer, writes, _liveOptions, _time);
         var admin = new TopicChanges(topics, commits.Topics, remover, registration, _liveOptions, measurements.Events);
-        var requests = new TopicRequests(topics, admin, _logger);
+        var requests = new TopicRequests(topics, admin, _store, _address, _rules, _logger);
         yield return Of<CreateTopicRequestHeader>(RequestCode.UpdateAndCreateTopic, requests.PutAsync);
         yield return Of(RequestCode.UpdateAndCreateTopicList, requests.PutListAsync);
         yield return Of<TopicRequestHeader>(RequestCode.DeleteTopicInBroker, requests.DeleteAsync);
         yield return Of(RequestCode.DeleteTopicInBrokerList, requests.DeleteListAsync);
         yield return Of<TopicRequestHeader>(RequestCode.GetTopicConfig, requests.Get);
         yield return OfBody(RequestCode.GetAllTopicConfig, topics.ToJson);
-        yield return Current(new GetTopicStatsInfoProcessor(topics, _store, _address, _rules));
+        yield return Current(Of<TopicRequestHeader>(RequestCode.GetTopicStatsInfo, requests.GetStats));
         // Tools leave these out of their lists.
         yield return OfBody(RequestCode.GetSystemTopicListFromBroker, () => new TopicList(topics.SystemNames()).Encode());
     }
@@ -254,10 +252,8 @@ internal sealed class RequestTable(
     private IEnumerable<IRequestProcessor> Groups(LiteGroups liteGroups, ReportedOffsets reported)
     {
         var groups = tables.Groups;
-        var offsets = tables.ConsumerOffsets;
-        var admin = new GroupChanges(groups, commits.Groups, _liveOptions, measurements.Events);
-        var deletion = new GroupDeletion(groups, offsets, commits, _liveOptions);
-        var requests = new GroupRequests(groups, admin, deletion, _rules, _logger);
+        var admin = new GroupChanges(groups, tables.ConsumerOffsets, commits, _liveOptions, measurements.Events);
+        var requests = new GroupRequests(groups, admin, _rules, _logger);
         yield return Of(RequestCode.UpdateAndCreateSubscriptiongroup, requests.PutAsync);
         yield return Of(RequestCode.UpdateAndCreateSubscriptiongroupList, requests.PutListAsync);
         yield return Of<DeleteSubscriptionGroupRequestHeader>(RequestCode.DeleteSubscriptiongroup, requests.DeleteAsync);
@@ -265,7 +261,8 @@ internal sealed class RequestTable(
         yield return Of<GroupRequestHeader>(RequestCode.GetSubscriptiongroupConfig, requests.Get);
         yield return OfBody(RequestCode.GetAllSubscriptiongroupConfig, groups.ToJson);
         var stats = new ConsumeStatsReader(tables.Topics, reported, clients.Consumers, liteGroups, measurements.Stats, _store, _address);
-        var progress = new ProgressRequests(stats, tables, clients.Consumers, liteGroups, _address);
+        var progress = new ProgressRequests(stats, tables, clients.Consumers, liteGroups, _store, _address, _time);
+        yield return Current(Of<TopicGroupRequestHeader>(RequestCode.QueryConsumeTimeSpan, progress.GetTimeSpans));
         yield return Current(Of<GetConsumeStatsRequestHeader>(RequestCode.GetConsumeStats, progress.GetStats));
         yield return Current(Of<GetConsumeStatsInBrokerRequestHeader>(RequestCode.GetBrokerConsumeStats, progress.GetAllStats));
         yield return Of<TopicRequestHeader>(RequestCode.QueryTopicConsumeByWho, progress.GetGroups);
@@ -278,9 +275,10 @@ internal sealed class RequestTable(
         yield return OfBody(RequestCode.GetAllDelayOffset, tables.DelayOffsets.ToJson);
         yield return Of(RequestCode.GetTimerCheckPoint, new TimerRequests(services.Timers).GetCheckpoint);
         yield return OfBody(RequestCode.GetTimerMetrics, TimerRequests.GetMetrics);
-        yield return new ViewBrokerStatsDataProcessor(measurements.Stats);
-        yield return new GetBrokerConfigProcessor(_liveOptions, _time);
-        yield return new UpdateBrokerConfigProcessor(_liveOptions, tables.Topics, context.Device, _logger);
+        yield return Of<ViewBrokerStatsDataRequestHeader>(RequestCode.ViewBrokerStatsData, measurements.Stats.View);
+        var config = new ConfigRequests(_liveOptions, tables.Topics, context.Device, _time, _logger);
+        yield return Of(RequestCode.GetBrokerConfig, config.Get);
+        yield return Of(RequestCode.UpdateBrokerConfig, config.UpdateAsync);
         var status = new ReplicationStatusRequests(replication as IMasterSlaveReplication, _address, _liveOptions, _store);
         yield return Of(RequestCode.GetBrokerHaStatus, status.GetHaStatus);
         yield return Of(RequestCode.GetBrokerEpochCache, status.GetEpochs);

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 using RocketAspire.Client;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Liveness;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Cap;
 
@@ -171,21 +172,15 @@ internal sealed class RocketMQConsumerClient(
 
     private async ValueTask<ConsumeResult> PassToCapAsync(TransportMessage message, CancellationToken cancellationToken)
     {
-        await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var verdict = new Verdict();
-            if (_cap.IsStarted) await OnMessageCallback!(message, verdict).WaitAsync(cancellationToken).ConfigureAwait(false);
-            if (_cap.IsStarted) return verdict.IsCommitted ? ConsumeResult.Success : ConsumeResult.RetryLater;
-            // While CAP stops, it also commits messages whose handlers it has cancelled. In the retry topic, later events of the same key
-            // would overtake the message.
-            _stopping.TrySetResult();
-            return ConsumeResult.Unfinished;
-        }
-        finally
-        {
-            _places.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_places, cancellationToken).ConfigureAwait(false);
+        var verdict = new Verdict();
+        if (_cap.IsStarted) await OnMessageCallback!(message, verdict).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (_cap.IsStarted) return verdict.IsCommitted ? ConsumeResult.Success : ConsumeResult.RetryLater;
+
+        // While CAP stops, it also commits messages whose handlers it has cancelled. In the retry topic, later events of the same key
+        // would overtake the message.
+        _stopping.TrySetResult();
+        return ConsumeResult.Unfinished;
     }
 
     /// <summary>What CAP decides about a message before its callback returns.</summary>

@@ -1,8 +1,6 @@
-using System.Text;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
@@ -56,14 +54,7 @@ public sealed class BrokerAdmin
         string brokerAddress,
         IReadOnlyDictionary<string, string> settings,
         CancellationToken cancellationToken = default
-    ) =>
-        _calls.DemandAsync(
-            brokerAddress,
-            RequestCode.UpdateBrokerConfig,
-            null,
-            cancellationToken,
-            Encoding.UTF8.GetBytes(PropertiesFile.Write(settings))
-        );
+    ) => _calls.UpdateSettingsAsync(brokerAddress, RequestCode.UpdateBrokerConfig, settings, cancellationToken);
 
     /// <summary>Returns the replication status, or null when the broker doesn't support the request (before 5.0).</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>

@@ -236,4 +236,51 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(
         ILogger logger, string messageId, string topic, string payload, string group, Exception error);
+
+    [LoggerMessage(300, LogLevel.Information, "Nothing has arrived from {Address} for {SilenceMs} ms. The client replaces the connection")]
+    public static partial void ConnectionDead(ILogger logger, string address, long silenceMs);
+
+    [LoggerMessage(301, LogLevel.Debug, "An attempt at {Work} failed: {Reason}")]
+    public static partial void AttemptFailed(ILogger logger, string work, string reason);
+
+    [LoggerMessage(302, LogLevel.Warning, "The client fails at {Work} and keeps trying: {Reason}")]
+    public static partial void FailureLasts(ILogger logger, string work, string reason);
+
+    [LoggerMessage(303, LogLevel.Information, "The failure at {Work} has ended after {Seconds} s")]
+    public static partial void FailureEnded(ILogger logger, string work, long seconds);
+
+    [LoggerMessage(304, LogLevel.Information, "Broker {Address} no longer refuses group {Group}")]
+    public static partial void RefusalEnded(ILogger logger, string address, string group);
+
+    [LoggerMessage(305, LogLevel.Warning, "{Setting} has no effect, and connections to {NameServers} are not encrypted. Set UseTls")]
+    public static partial void TlsIsOff(ILogger logger, string setting, string? nameServers);
+
+    [LoggerMessage(102, LogLevel.Warning, "The broker hasn't confirmed that message {Message} is finished, so it may come again: {Reason}")]
+    public static partial void NotAcknowledged(ILogger logger, RocketMQReceivedMessage message, string reason);
+
+    [LoggerMessage(103, LogLevel.Warning, "The invisible time of message {Message} was not renewed: {Reason}")]
+    public static partial void NotRenewed(ILogger logger, RocketMQReceivedMessage message, string reason);
+
+    [LoggerMessage(104, LogLevel.Information, "Message {Message} was not given back, and comes again after its invisible time: {Reason}")]
+    public static partial void NotGivenBack(ILogger logger, RocketMQReceivedMessage message, string reason);
+
+    [LoggerMessage(105, LogLevel.Information, "Another member of group {Group} has taken over the Lite topic {LiteTopic}")]
+    public static partial void LiteTopicLost(ILogger logger, string group, string liteTopic);
+
+    [LoggerMessage(106, LogLevel.Warning, "Message {Message} has used up its {Retries} retries and goes to the dead letters of its group")]
+    public static partial void RetriesUsedUp(ILogger logger, RocketMQReceivedMessage message, int retries);
+
+    [LoggerMessage(108, LogLevel.Warning, "The account may not read the settings of group {Group}, so ordered and unsettled messages get "
+        + "{Retries} retries. Give the account the permission Get on the group, or set MaxReconsumeTimes")]
+    public static partial void LimitHidden(ILogger logger, string group, int retries);
+
+    [LoggerMessage(109, LogLevel.Information, "The later retries of its broker wait for message {Message}: {Reason}")]
+    public static partial void RetriesWait(ILogger logger, RocketMQReceivedMessage message, string reason);
+
+    [LoggerMessage(110, LogLevel.Information,
+        "This receiver of group {Group} doesn't subscribe to the retry {Message} of topic {Topic}, and leaves it to the other members")]
+    public static partial void PassedOn(ILogger logger, string group, RocketMQReceivedMessage message, string topic);
+
+    [LoggerMessage(111, LogLevel.Warning, "Message {Message} goes to the dead letters, because no receiver of group {Group} has taken it")]
+    public static partial void NoSubscriber(ILogger logger, RocketMQReceivedMessage message, string group);
 }

@@ -1,8 +1,6 @@
-using System.Text;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
@@ -27,14 +25,7 @@ public sealed class NameServerAdmin
         string nameServer,
         IReadOnlyDictionary<string, string> settings,
         CancellationToken cancellationToken = default
-    ) =>
-        _calls.DemandAsync(
-            nameServer,
-            RequestCode.UpdateNamesrvConfig,
-            null,
-            cancellationToken,
-            Encoding.UTF8.GetBytes(PropertiesFile.Write(settings))
-        );
+    ) => _calls.UpdateSettingsAsync(nameServer, RequestCode.UpdateNamesrvConfig, settings, cancellationToken);
 
     /// <summary>Returns a value from the name servers' key-value table, or null if it doesn't exist.</summary>
     /// <param name="space">The namespace of the key in that table.</param>

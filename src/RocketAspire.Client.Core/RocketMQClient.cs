@@ -31,17 +31,14 @@ public sealed class RocketMQClient : IAsyncDisposable
         Groups = new ClientGroups();
         Replies = new PendingReplies(options.Time);
         Ids = new UniqueKeyGenerator(options.Time);
-        IRequestProcessor[] callbacks =
-        [
-            new CheckTransactionStateProcessor(Groups, logger),
-            .. new MemberCallbacks(Groups).Processors,
-            new PushReplyMessageToClientProcessor(Replies, logger),
-        ];
+        IRequestProcessor[] callbacks = [.. new BrokerCallbacks(Groups, Replies, logger).Processors];
         Connection = new RocketMQConnection(options, LoggerFactory, callbacks);
         NamespaceOfAddress = Namespaces.OfInstance(options.NameServers[0]);
         Routes = new TopicRoutes(Connection, logger);
         Heartbeats = new Heartbeats(Connection, Routes, Groups, ClientId, logger);
         SilentBrokers = new SilentBrokerWatch(Connection, Routes, () => Groups.Describe(ClientId).Encode(), Heartbeats.Running, logger);
+        Heartbeats.Start();
+        SilentBrokers.Start();
     }
 
     /// <summary>

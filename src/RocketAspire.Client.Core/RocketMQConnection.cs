@@ -65,6 +65,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
             (address, request, token) => AskExactlyAsync(address, request, Options.RequestTimeout, token));
         Features = new BrokerFeatures(Proxies, AskExactlyAsync);
         Watch = new ConnectionWatch(_remoting, options, InNamespace, logger);
+        Watch.Start();
         _remoting.ConnectionClosed += (address, _) =>
         {
             _closings.AddOrUpdate(address, 1, static (_, count) => count + 1);

@@ -6,6 +6,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client;
 
@@ -121,31 +122,24 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
                 "the group distributes the queues of its subscriptions: start without Subscriptions to select queues"
             );
         }
-        await _assigning.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var wanted = queues
-                .Select(queue => queue with { Topic = Namespaces.Wrap(_options.Namespace, queue.Topic) })
-                .ToLookup(static queue => queue.Topic);
-            var subscriptions = wanted.Select(topic => SubscriptionBuilder.Build(topic.Key, null, Client.Time)).ToList();
-            if (subscriptions.Count > 0) await _session.SubscribeAsync(subscriptions, cancellationToken).ConfigureAwait(false);
-            var unknown = wanted.SelectMany(static topic => topic).Except(Client.Routes.All.SelectMany(static topic => topic.Readable));
-            foreach (var topic in unknown.GroupBy(static queue => queue.Topic))
-                Log.QueuesUnknown(_logger, Group, string.Join(", ", topic));
+        using var turn = await SemaphoreTurn.TakeAsync(_assigning, cancellationToken).ConfigureAwait(false);
+        var wanted = queues
+            .Select(queue => queue with { Topic = Namespaces.Wrap(_options.Namespace, queue.Topic) })
+            .ToLookup(static queue => queue.Topic);
+        var subscriptions = wanted.Select(topic => SubscriptionBuilder.Build(topic.Key, null, Client.Time)).ToList();
+        if (subscriptions.Count > 0) await _session.SubscribeAsync(subscriptions, cancellationToken).ConfigureAwait(false);
+        var unknown = wanted.SelectMany(static topic => topic).Except(Client.Routes.All.SelectMany(static topic => topic.Readable));
+        foreach (var topic in unknown.GroupBy(static queue => queue.Topic))
+            Log.QueuesUnknown(_logger, Group, string.Join(", ", topic));
 
-            foreach (var topic in _session.Queues.Topics.Union(wanted.Select(static topic => topic.Key)).ToList())
-            {
-                // False: a queue that was released a moment ago is assigned again.
-                while (!await _session.Queues.SetAsync(topic, [.. wanted[topic].Distinct()], cancellationToken).ConfigureAwait(false))
-                    await _session.Queues.WhenReleasedAsync(cancellationToken).ConfigureAwait(false);
-            }
-
-            await _session.Queues.WhenReleasedAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
+        foreach (var topic in _session.Queues.Topics.Union(wanted.Select(static topic => topic.Key)).ToList())
         {
-            _assigning.Release();
+            // False: a queue that was released a moment ago is assigned again.
+            while (!await _session.Queues.SetAsync(topic, [.. wanted[topic].Distinct()], cancellationToken).ConfigureAwait(false))
+                await _session.Queues.WhenReleasedAsync(cancellationToken).ConfigureAwait(false);
         }
+
+        await _session.Queues.WhenReleasedAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client;
 
@@ -159,7 +160,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
             }
             catch (RocketMQException e) when (e.IsTransient)
             {
-                LivenessLog.AttemptFailed(_logger, "receiving messages", e.Message);
+                Log.AttemptFailed(_logger, "receiving messages", e.Message);
                 await Task.Delay(TimeSpan.FromSeconds(1), Client.Time, cancellationToken).ConfigureAwait(false);
             }
 
@@ -271,7 +272,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     {
         ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
         if (_hasJoined) return;
-        await _joining.WaitAsync(cancellationToken).ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(_joining, cancellationToken).ConfigureAwait(false);
         try
         {
             ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
@@ -286,10 +287,6 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         {
             _joinRefusal = e.IsTransient ? null : e;
             throw;
-        }
-        finally
-        {
-            _joining.Release();
         }
     }
 

@@ -200,7 +200,7 @@ public class RocketMQClientSettings
             var ignored = restriction ?? (hasCertificate ? nameof(TlsCertPath) : TlsTrustAny ? nameof(TlsTrustAny) : null);
             if (ignored is null || logs is null || _hasWarnedOfTls) return null;
             _hasWarnedOfTls = true;
-            LivenessLog.TlsIsOff(logs.CreateLogger<RocketMQClient>(), ignored, ConnectionString);
+            Log.TlsIsOff(logs.CreateLogger<RocketMQClient>(), ignored, ConnectionString);
             return null;
         }
 

@@ -19,8 +19,16 @@ internal sealed class AnswerFaults
 
     public IRequestProcessor Wrap(IRequestProcessor processor) =>
         processor.Code is RequestCode.SendMessage or RequestCode.SendMessageV2 or RequestCode.SendBatchMessage
-            ? new Holding(this, processor)
+            ? new Processor(processor.Code, Holding(processor)) { KeepsBody = processor.KeepsBody }
             : processor;
+
+    private Processor.Method Holding(IRequestProcessor inner) => (connection, request, token) =>
+    {
+        var hold = Volatile.Read(ref _hold);
+        return hold?.Covers(request) == true
+            ? hold.DelayAsync(inner.ProcessAsync(connection, request, token), token)
+            : inner.ProcessAsync(connection, request, token);
+    };
 
     private sealed class Hold(string topic)
     {
@@ -41,21 +49,5 @@ internal sealed class AnswerFaults
         }
 
         public void End() => _ended.SetResult();
-    }
-
-    private sealed class Holding(AnswerFaults answers, IRequestProcessor inner) : IRequestProcessor
-    {
-        public int Code => inner.Code;
-
-        public bool KeepsBody => inner.KeepsBody;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            var hold = Volatile.Read(ref answers._hold);
-            return hold?.Covers(request) == true
-                ? hold.DelayAsync(inner.ProcessAsync(connection, request, cancellationToken), cancellationToken)
-                : inner.ProcessAsync(connection, request, cancellationToken);
-        }
     }
 }

@@ -61,24 +61,14 @@ internal sealed class FaultCommands(FaultSeams seams)
             "isolate" => Isolate(new Fields(command, "peer", "direction")),
             "refuse" => Change(new Fields(command, "peer"), static faults => faults with { IsRefused = true }),
             "delay" => Delay(new Fields(command, "peer", "ms")),
-            "drop" => Percent(new Fields(command, "peer", "percent", "seed"), static (faults, percent) =>
-                faults with
-                {
-                    DropPercent = percent,
-                }
-            ),
-            "duplicate" => Percent(new Fields(command, "peer", "percent", "seed"), static (faults, percent) =>
-                faults with
-                {
-                    DuplicatePercent = percent,
-                }
-            ),
+            "drop" => Percent(command, static (faults, percent) => faults with { DropPercent = percent }),
+            "duplicate" => Percent(command, static (faults, percent) => faults with { DuplicatePercent = percent }),
             "heal" => Heal(command),
             "disk" => Disk(new Fields(command, "slowMs", "full", "failFlush")),
             "clock" => Clock(new Fields(command, "offsetMs")),
             "messages" => Messages(new Fields(command, "duplicatePercent", "reorderPercent")),
             "answers" => Answers(new Fields(command, "holdTopic")),
-            "status" => DoNothing,
+            "status" => static () => { },
             _ => throw new FormatException(
                 $"there is no command '{command.Name}'; "
                 + "there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, answers, status"
@@ -103,10 +93,11 @@ internal sealed class FaultCommands(FaultSeams seams)
         return Change(fields, faults => faults with { DelayMs = delayMs });
     }
 
-    private Action Percent(Fields fields, Func<PeerFaults, double, PeerFaults> with)
+    private Action Percent(JsonProperty command, Func<PeerFaults, double, PeerFaults> with)
     {
+        var fields = new Fields(command, "peer", "percent", "seed");
         var percent = fields.Number("percent", 0, 100);
-        var seed = fields.Has("seed") ? (int?)fields.Number("seed", int.MinValue, int.MaxValue) : null;
+        var seed = (int?)fields.NumberOrNull("seed", int.MinValue, int.MaxValue);
         var change = Change(fields, faults => with(faults, percent));
         return () =>
         {
@@ -130,7 +121,7 @@ internal sealed class FaultCommands(FaultSeams seams)
 
     private Action Disk(Fields fields)
     {
-        var slowMs = fields.Has("slowMs") ? (int?)fields.Number("slowMs", 0, MaxDelayMs) : null;
+        var slowMs = (int?)fields.NumberOrNull("slowMs", 0, MaxDelayMs);
         var full = fields.Flag("full");
         var failFlush = fields.Flag("failFlush");
         return () =>
@@ -149,8 +140,8 @@ internal sealed class FaultCommands(FaultSeams seams)
 
     private Action Messages(Fields fields)
     {
-        var duplicate = fields.Has("duplicatePercent") ? (double?)fields.Number("duplicatePercent", 0, 100) : null;
-        var reorder = fields.Has("reorderPercent") ? (double?)fields.Number("reorderPercent", 0, 100) : null;
+        var duplicate = fields.NumberOrNull("duplicatePercent", 0, 100);
+        var reorder = fields.NumberOrNull("reorderPercent", 0, 100);
         return () =>
         {
             seams.Messages.DuplicatePercent = duplicate ?? seams.Messages.DuplicatePercent;
@@ -164,10 +155,6 @@ internal sealed class FaultCommands(FaultSeams seams)
         return () => seams.Answers.Set(topic);
     }
 
-    private static void DoNothing()
-    {
-    }
-
     private string Status() =>
         Write(json =>
         {
@@ -177,16 +164,7 @@ internal sealed class FaultCommands(FaultSeams seams)
             foreach (var (peer, faults) in seams.Network.Rules.OrderBy(static rule => rule.Key, StringComparer.Ordinal))
             {
                 json.WriteStartObject(peer);
-                json.WriteString(
-                    "isolated",
-                    faults.Isolated switch
-                    {
-                        PeerDirection.Both => "both",
-                        PeerDirection.In => "in",
-                        PeerDirection.Out => "out",
-                        _ => "none",
-                    }
-                );
+                json.WriteString("isolated", faults.Isolated.ToString().ToLowerInvariant());
                 json.WriteBoolean("refused", faults.IsRefused);
                 json.WriteNumber("delayMs", faults.DelayMs);
                 json.WriteNumber("dropPercent", faults.DropPercent);
@@ -244,7 +222,8 @@ internal sealed class FaultCommands(FaultSeams seams)
 
         public string Command { get; }
 
-        public bool Has(string name) => _value.TryGetProperty(name, out _);
+        public double? NumberOrNull(string name, double min, double max) =>
+            _value.TryGetProperty(name, out _) ? Number(name, min, max) : null;
 
         public string? Text(string name) => !_value.TryGetProperty(name, out var field) ? null
             : field.ValueKind == JsonValueKind.String ? field.GetString()

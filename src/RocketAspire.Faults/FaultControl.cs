@@ -9,28 +9,16 @@ namespace RocketAspire.Faults;
 /// Takes <see cref="FaultCommands"/> on a Unix socket that only this user may open. There is none unless the node was started with fault
 /// control.
 /// </summary>
-internal sealed class FaultControl : IAsyncDisposable
+internal sealed class FaultControl(Socket listener, string path, FaultCommands commands, ILogger logger) : IAsyncDisposable
 {
     public const string SocketName = "fault.sock";
 
     private const int MaxLineBytes = 64 * 1024;
 
-    private readonly Socket _listener;
-    private readonly FaultCommands _commands;
-    private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Task _accepting;
+    private Task _accepting = Task.CompletedTask;
 
-    private FaultControl(Socket listener, string path, FaultSeams seams, ILogger logger)
-    {
-        _listener = listener;
-        Path = path;
-        _commands = new FaultCommands(seams);
-        _logger = logger;
-        _accepting = Task.Run(AcceptAsync);
-    }
-
-    public string Path { get; }
+    public string Path => path;
 
     /// <summary>Opens the socket; one that a killed process left is replaced, so the caller must hold the store's lock.</summary>
     /// <param name="path">The system takes about a hundred bytes at most.</param>
@@ -72,13 +60,15 @@ internal sealed class FaultControl : IAsyncDisposable
         }
 
         Log.Listening(logger, path);
-        return new FaultControl(listener, path, seams, logger);
+        var control = new FaultControl(listener, path, new FaultCommands(seams), logger);
+        control._accepting = Task.Run(control.AcceptAsync);
+        return control;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
-        _listener.Dispose();
+        listener.Dispose();
         await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
@@ -94,7 +84,7 @@ internal sealed class FaultControl : IAsyncDisposable
     {
         while (true)
         {
-            var socket = await _listener.AcceptAsync(_stopping.Token).ConfigureAwait(false);
+            var socket = await listener.AcceptAsync(_stopping.Token).ConfigureAwait(false);
             _ = ServeAsync(socket);
         }
     }
@@ -130,9 +120,9 @@ internal sealed class FaultControl : IAsyncDisposable
 
     private string Execute(string line)
     {
-        var answer = _commands.Execute(line);
+        var answer = commands.Execute(line);
         // A question changes nothing, and an AppHost asks all the time.
-        if (line != FaultCommands.Question) Log.Command(_logger, line, answer);
+        if (line != FaultCommands.Question) Log.Command(logger, line, answer);
         return answer;
     }
 }

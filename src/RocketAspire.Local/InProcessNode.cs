@@ -6,6 +6,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.NameServer;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Local;
 
@@ -47,30 +48,16 @@ internal sealed class InProcessNode : ILocalNode
     /// <summary>Returns when the node listens. A broker registers at its name servers a moment later.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            _running ??= await _start(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        _running ??= await _start(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Stops the node gracefully. Does nothing while it is stopped.</summary>
     public async Task StopAsync()
     {
-        await _gate.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            if (Interlocked.Exchange(ref _running, null) is { } running) await running.DisposeAsync().ConfigureAwait(false);
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _running, null) is { } running) await running.DisposeAsync().ConfigureAwait(false);
     }
 
     public ValueTask DisposeAsync()

@@ -95,7 +95,7 @@ internal sealed class EmbeddedNameServer(
             Processor.Of(RequestCode.GetKvConfig, values.Get),
             Processor.Of(RequestCode.DeleteKvConfig, values.DeleteAsync),
             Processor.Of(RequestCode.GetKvlistByNamespace, values.List),
-            new RegisterBrokerProcessor(routes, kv, settings, logger),
+            Processor.Of(RequestCode.RegisterBroker, new RegisterBrokerProcessor(routes, kv, settings, logger).Process),
             Processor.Of(RequestCode.UnregisterBroker, brokers.Unregister),
             Processor.Of(RequestCode.QueryDataVersion, brokers.QueryDataVersion),
             Processor.Of(RequestCode.BrokerHeartbeat, brokers.Heartbeat),

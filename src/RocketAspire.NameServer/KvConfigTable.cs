@@ -12,21 +12,14 @@ namespace RocketAspire.NameServer;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/namesrv/src/main/java/org/apache/rocketmq/namesrv/kvconfig/KVConfigManager.java
 /// </remarks>
-internal sealed class KvConfigTable
+internal sealed class KvConfigTable(KeptFile? file, SortedDictionary<string, SortedDictionary<string, string>> loaded)
 {
     public const string OrderTopicConfig = "ORDER_TOPIC_CONFIG";
 
     private readonly SemaphoreSlim _gate = new(1, 1);
-    private readonly KeptFile? _file;
 
     // Replaced as a whole, never changed: readers need no lock.
-    private SortedDictionary<string, SortedDictionary<string, string>> _namespaces;
-
-    private KvConfigTable(KeptFile? file, SortedDictionary<string, SortedDictionary<string, string>> namespaces)
-    {
-        _file = file;
-        _namespaces = namespaces;
-    }
+    private SortedDictionary<string, SortedDictionary<string, string>> _namespaces = loaded;
 
     /// <exception cref="InvalidDataException">The file is there, and no copy of it can be read.</exception>
     public static async Task<KvConfigTable> LoadAsync(string? path, ILogger logger, CancellationToken cancellationToken)
@@ -67,7 +60,7 @@ internal sealed class KvConfigTable
             : new(StringComparer.Ordinal);
         change(table);
         namespaces[space] = table;
-        if (_file is not null) await Task.Run(() => _file.Write(Encode(namespaces)), CancellationToken.None).ConfigureAwait(false);
+        if (file is not null) await Task.Run(() => file.Write(Encode(namespaces)), CancellationToken.None).ConfigureAwait(false);
         Volatile.Write(ref _namespaces, namespaces);
     }
 

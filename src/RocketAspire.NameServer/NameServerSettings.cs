@@ -61,16 +61,10 @@ internal sealed record NameServerSettings
     {
         changed = null;
         problem = null;
-        foreach (var entry in Switches)
-        {
-            if (entry.Name != key) continue;
-            if (bool.TryParse(value, out var on)) changed = entry.With(this, on);
-            else problem = $"{key} = {value}: neither true nor false";
-            return changed is not null;
-        }
-
-        problem = $"{key}: no setting of this name server";
-        return false;
+        if (Array.Find(Switches, one => one.Name == key) is not { } entry) problem = $"{key}: no setting of this name server";
+        else if (bool.TryParse(value, out var on)) changed = entry.With(this, on);
+        else problem = $"{key} = {value}: neither true nor false";
+        return changed is not null;
     }
 
     internal IEnumerable<KeyValuePair<string, string>> Pairs =>

@@ -24,7 +24,7 @@ internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig
 
     public Task SendAsync(OperationContext call) => MasterTables.WriteAsync(call, Master.Address, After);
 
-    public void WriteListItem(FastJsonWriter json) => After.Write(json);
+    public void WriteListItem(FastJsonWriter json) => json.Value(After);
 
     public OperationException? Missing(IReadOnlyDictionary<string, SubscriptionGroupConfig> table) =>
         table.GetValueOrDefault(After.GroupName) is not { } shown ? new(Refusals.NotThere, Master.BrokerName, After.GroupName)

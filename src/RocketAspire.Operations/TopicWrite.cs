@@ -43,7 +43,7 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
     public void WriteListItem(FastJsonWriter json)
     {
         var signed = (After.Attributes ?? []).ToDictionary(static one => "+" + one.Key, static one => one.Value);
-        (After with { Attributes = new(signed, StringComparer.Ordinal) }).Write(json);
+        json.Value(After with { Attributes = new(signed, StringComparer.Ordinal) });
     }
 
     public OperationException? Missing(IReadOnlyDictionary<string, TopicConfig> table) =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Proxy.V2;
 
@@ -29,42 +28,23 @@ internal static class Checks
     public static Status? Group(Resource? group)
     {
         var name = group?.Name ?? "";
-        if (string.IsNullOrWhiteSpace(name)) return Statuses.Of(Code.IllegalConsumerGroup, "the specified group is blank");
+        if (string.IsNullOrWhiteSpace(name)) return Illegal("the specified group is blank");
         if (name.Length > TopicNames.MaxGroupLength)
-        {
-            return Statuses.Of(
-                Code.IllegalConsumerGroup,
-                $"the specified group is longer than group max length {TopicNames.MaxGroupLength}."
-            );
-        }
+            return Illegal($"the specified group is longer than group max length {TopicNames.MaxGroupLength}.");
         if (TopicNames.WhyInvalidGroup(name) is not null)
-        {
-            return Statuses.Of(
-                Code.IllegalConsumerGroup,
-                $"the specified group[{name}] contains illegal characters, allowing only {Allowed}"
-            );
-        }
-        return name.StartsWith(SystemGroupPrefix, StringComparison.Ordinal)
-            ? Statuses.Of(Code.IllegalConsumerGroup, "cannot use system consumer group")
-            : null;
+            return Illegal($"the specified group[{name}] contains illegal characters, allowing only {Allowed}");
+        return name.StartsWith(SystemGroupPrefix, StringComparison.Ordinal) ? Illegal("cannot use system consumer group") : null;
+
+        static Status Illegal(string reason) => Statuses.Of(Code.IllegalConsumerGroup, reason);
     }
 
     public static Status? InvisibleTime(long ms, long minMs, ProxyLimits limits)
     {
-        if (ms < minMs)
-        {
-            return Statuses.Of(
-                Code.IllegalInvisibleTime,
-                string.Create(CultureInfo.InvariantCulture, $"the invisibleTime is too small. min is {minMs}")
-            );
-        }
+        if (ms < minMs) return Illegal($"the invisibleTime is too small. min is {minMs}");
         var maxMs = (long)limits.MaxInvisibleTime.TotalMilliseconds;
-        return ms > maxMs
-            ? Statuses.Of(
-                Code.IllegalInvisibleTime,
-                string.Create(CultureInfo.InvariantCulture, $"the invisibleTime is too large. max is {maxMs}")
-            )
-            : null;
+        return ms > maxMs ? Illegal($"the invisibleTime is too large. max is {maxMs}") : null;
+
+        static Status Illegal(FormattableString reason) => Statuses.Of(Code.IllegalInvisibleTime, FormattableString.Invariant(reason));
     }
 
     public static Status? Tag(string tag) => tag.Length == 0 ? null

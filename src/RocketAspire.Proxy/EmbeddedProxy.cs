@@ -12,8 +12,6 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.Callbacks;
 using RocketAspire.Proxy.Calls;
@@ -55,22 +53,29 @@ internal sealed class EmbeddedProxy(
         var names = new BrokerNames();
         var questions = new ClientQuestions(options.Time);
         var transactions = new TransactionIds(options);
-        var consumers = new ConsumerCallbacks(clients, questions, options);
-        var connection = Connect(options, loggerFactory, [
-            new CheckTransactionStateProcessor(clients, names, transactions, options, logger),
-            Processor.Of<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo, consumers.GetRunningInfoAsync),
-            Processor.Of<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly, consumers.ConsumeDirectlyAsync),
-            new NotifyUnsubscribeLiteProcessor(clients),
-        ]);
+        var checks = new CheckTransactionStateProcessor(clients, names, transactions, options, logger);
+        var connection = Connect(options, loggerFactory, [checks, .. new ConsumerCallbacks(clients, questions, options).Processors]);
         var tls = TlsServer.Create(options.Tls, options.Time, loggerFactory, protocol: SslApplicationProtocol.Http2);
         var cluster = new ClusterKnowledge(connection, options, names);
         var heartbeats = new ProducerHeartbeats(cluster, clients, logger);
-        var renewal = new ReceiptRenewal(cluster, clients, new PoppedMessages(cluster, options), options, logger);
+        var popped = new PoppedMessages(cluster, options);
+        var renewal = new ReceiptRenewal(cluster, clients, popped, options, logger);
         var metrics = new ProxyMetrics(options, clients);
         var lite = new SyncLiteSubscriptionCall(cluster, clients);
         var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection, AdminScope.OfService));
         var gate = new AccessGate(rules, logger);
-        var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, transactions, options, logger);
+        var newTopics = new NewTopics(cluster);
+        var calls = new GrpcCalls(
+            new RouteCalls(cluster, options, logger),
+            new SendMessageCall(cluster, newTopics, clients, heartbeats, transactions, options, logger),
+            new ReceiveMessageCall(cluster, clients, popped, renewal, new Arrivals(cluster, options), options, logger),
+            new ReceiptCalls(popped, renewal, options),
+            new EndTransactionCall(cluster, transactions, options, logger),
+            new RecallMessageCall(cluster),
+            new PresenceCalls(clients, lite),
+            new TelemetryCall(cluster, clients, heartbeats, new NewGroups(cluster, newTopics), gate, questions, options),
+            lite
+        );
         var host = CreateHost(options, loggerFactory, tls, new(calls, gate, metrics, new CallTraces(options), logger, stopping.Token));
         RemotingListener? remoting;
         try
@@ -133,39 +138,6 @@ internal sealed class EmbeddedProxy(
         },
         loggerFactory,
         callbacks);
-
-    private static GrpcCalls Table(
-        ClusterKnowledge cluster,
-        ClientTable clients,
-        ProducerHeartbeats heartbeats,
-        ReceiptRenewal renewal,
-        SyncLiteSubscriptionCall lite,
-        AccessGate gate,
-        ClientQuestions questions,
-        TransactionIds transactions,
-        ProxyOptions options,
-        ILogger logger
-    )
-    {
-        var popped = new PoppedMessages(cluster, options);
-        var routes = new QueryRouteCall(cluster, options, logger);
-        var newTopics = new NewTopics(cluster);
-        return new(
-            routes,
-            new QueryAssignmentCall(cluster, routes),
-            new SendMessageCall(cluster, newTopics, clients, heartbeats, transactions, options, logger),
-            new ReceiveMessageCall(cluster, clients, popped, renewal, new Arrivals(cluster, options), options, logger),
-            new AckMessageCall(popped, renewal),
-            new ChangeInvisibleDurationCall(popped, renewal, options),
-            new ForwardMessageToDeadLetterQueueCall(popped, renewal),
-            new EndTransactionCall(cluster, transactions, options, logger),
-            new RecallMessageCall(cluster),
-            new HeartbeatCall(clients),
-            new NotifyClientTerminationCall(clients, lite),
-            new TelemetryCall(cluster, clients, heartbeats, new NewGroups(cluster, newTopics), gate, questions, options),
-            lite
-        );
-    }
 
     private static WebApplication CreateHost(ProxyOptions options, ILoggerFactory loggerFactory, TlsServer? tls, MessagingCalls calls)
     {

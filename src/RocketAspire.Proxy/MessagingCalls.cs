@@ -12,17 +12,13 @@ using Status = RocketAspire.Proxy.V2.Status;
 namespace RocketAspire.Proxy;
 
 internal sealed record GrpcCalls(
-    QueryRouteCall QueryRoute,
-    QueryAssignmentCall QueryAssignment,
+    RouteCalls Routes,
     SendMessageCall SendMessage,
     ReceiveMessageCall ReceiveMessage,
-    AckMessageCall AckMessage,
-    ChangeInvisibleDurationCall ChangeInvisibleDuration,
-    ForwardMessageToDeadLetterQueueCall ForwardMessageToDeadLetterQueue,
+    ReceiptCalls Receipts,
     EndTransactionCall EndTransaction,
     RecallMessageCall RecallMessage,
-    HeartbeatCall Heartbeat,
-    NotifyClientTerminationCall NotifyClientTermination,
+    PresenceCalls Clients,
     TelemetryCall Telemetry,
     SyncLiteSubscriptionCall SyncLiteSubscription
 );
@@ -36,24 +32,24 @@ internal sealed class MessagingCalls(
     : MessagingService.MessagingServiceBase
 {
     public override Task<QueryRouteResponse> QueryRoute(QueryRouteRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.QueryRoute.AnswerAsync);
+        AnswerAsync(context, request, calls.Routes.QueryRouteAsync);
 
     public override Task<QueryAssignmentResponse> QueryAssignment(QueryAssignmentRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.QueryAssignment.AnswerAsync);
+        AnswerAsync(context, request, calls.Routes.QueryAssignmentAsync);
 
     public override Task<SendMessageResponse> SendMessage(SendMessageRequest request, ServerCallContext context) =>
         AnswerAsync(context, request, calls.SendMessage.AnswerAsync);
 
     public override Task<AckMessageResponse> AckMessage(AckMessageRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.AckMessage.AnswerAsync);
+        AnswerAsync(context, request, calls.Receipts.AcknowledgeAsync);
 
     public override Task<ChangeInvisibleDurationResponse> ChangeInvisibleDuration(
         ChangeInvisibleDurationRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.ChangeInvisibleDuration.AnswerAsync);
+        AnswerAsync(context, request, calls.Receipts.ChangeAsync);
 
     public override Task<ForwardMessageToDeadLetterQueueResponse> ForwardMessageToDeadLetterQueue(
         ForwardMessageToDeadLetterQueueRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.ForwardMessageToDeadLetterQueue.AnswerAsync);
+        AnswerAsync(context, request, calls.Receipts.GiveUpAsync);
 
     public override Task<EndTransactionResponse> EndTransaction(EndTransactionRequest request, ServerCallContext context) =>
         AnswerAsync(context, request, calls.EndTransaction.AnswerAsync);
@@ -62,11 +58,11 @@ internal sealed class MessagingCalls(
         AnswerAsync(context, request, calls.RecallMessage.AnswerAsync);
 
     public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, (call, heartbeat) => Task.FromResult(calls.Heartbeat.Answer(call, heartbeat)));
+        AnswerAsync(context, request, (call, heartbeat) => Task.FromResult(calls.Clients.Heartbeat(call, heartbeat)));
 
     public override Task<NotifyClientTerminationResponse> NotifyClientTermination(
         NotifyClientTerminationRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request, calls.NotifyClientTermination.AnswerAsync);
+        AnswerAsync(context, request, calls.Clients.TerminateAsync);
 
     public override Task<SyncLiteSubscriptionResponse> SyncLiteSubscription(
         SyncLiteSubscriptionRequest request, ServerCallContext context) =>

@@ -65,7 +65,7 @@ internal sealed class ReceiptRenewal(
     public async ValueTask<ReceiptHandle> TakeAsync(string clientId, string group, string messageId, ReceiptHandle given)
     {
         if (!_entries.TryRemove(new(clientId, group, messageId, given.ToString()), out var entry)) return given;
-        await entry.Turn.WaitAsync().ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(entry.Turn, CancellationToken.None).ConfigureAwait(false);
         return entry.Current;
     }
 

@@ -34,16 +34,7 @@ internal sealed record RaftState(
 
     /// <summary>The state could be read, but the log's end may be lost: damaged, or (with ASYNC_FLUSH) the machine stopped.</summary>
     public RaftState AfterLostBytes(Random random) =>
-        Member == MemberState.Voter
-            ? this with
-            {
-                Member = MemberState.Suspect,
-                Incarnation = NewIncarnation(random),
-            }
-            : this with
-            {
-                Incarnation = NewIncarnation(random),
-            };
+        this with { Member = Member == MemberState.Voter ? MemberState.Suspect : Member, Incarnation = NewIncarnation(random) };
 
     /// <summary>Whether the log lacks bytes that it is known to have held.</summary>
     internal bool LacksBytes(long logEnd) => logEnd < CommitFloor || (HasLog && logEnd == 0);

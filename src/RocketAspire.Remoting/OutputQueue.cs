@@ -6,14 +6,12 @@ namespace RocketAspire.Remoting;
 /// The writing side of a connection. Any thread adds frames, and one flush at a time sends all that are pending. While a thread works
 /// through a batch of requests, the flush waits for the batch's end.
 /// </summary>
-internal sealed class OutputQueue : IThreadPoolWorkItem
+internal sealed class OutputQueue(Stream stream, RemotingOptions options) : IThreadPoolWorkItem
 {
     private readonly Lock _gate = new();
-    private Stream _stream;
+    private Stream _stream = stream;
     private readonly RemotingFrameWriter _frames = new();
-    private readonly long _pauseBytes;
-    private readonly long _maxBytes;
-    private readonly OutputBudget _budget;
+    private readonly OutputBudget _budget = options.OutputBudget;
 
     // Under _gate: frames go into the one buffer while the other is being sent.
     private SendBuffer _pending = new();
@@ -28,14 +26,6 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
     private long _behindFlush;
     private TaskCompletionSource? _resumed;
     private TaskCompletionSource? _drained;
-
-    public OutputQueue(Stream stream, RemotingOptions options)
-    {
-        _stream = stream;
-        _pauseBytes = options.PauseOutputBytes;
-        _maxBytes = options.MaxOutputBytes;
-        _budget = options.OutputBudget;
-    }
 
     public int PendingBytes => Volatile.Read(ref _pending).Length;
 
@@ -53,7 +43,7 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
         }
     }
 
-    private bool Paused => _flushing && !_closed && (_pending.Length >= _pauseBytes || _budget.IsSpent);
+    private bool Paused => _flushing && !_closed && (_pending.Length >= options.PauseOutputBytes || _budget.IsSpent);
 
     /// <summary>Before anything was written.</summary>
     public void UseStream(Stream secured) => _stream = secured;
@@ -66,7 +56,7 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
         {
             if (_closed) return true;
             var before = _pending.Length;
-            if (before > _maxBytes || (before > _pauseBytes && _budget.IsOverdrawn)) return false;
+            if (before > options.MaxOutputBytes || (before > options.PauseOutputBytes && _budget.IsOverdrawn)) return false;
             _frames.Write(_pending, command);
             if (_flushing)
             {

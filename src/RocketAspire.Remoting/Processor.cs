@@ -15,6 +15,8 @@ internal sealed class Processor(int code, Processor.Method process) : IRequestPr
 
     public int Code => code;
 
+    public bool KeepsBody { get; init; } = true;
+
     public static Processor Of(int code, Method process) => new(code, process);
 
     public static Processor Of(int code, Func<RemotingConnection, RemotingCommand, RemotingCommand> process) =>

@@ -180,25 +180,18 @@ internal sealed class RemotingClient : IAsyncDisposable
             _connections.Run(connection);
             return connection;
         }
-        catch (OperationCanceledException e)
+        catch (Exception e)
         {
             socket.Dispose();
-            throw new RemotingConnectException(address, $"no connection within {_options.ConnectTimeout.TotalMilliseconds:0} ms", e);
-        }
-        catch (Exception e) when (e is AuthenticationException or IOException)
-        {
-            socket.Dispose();
-            throw new RemotingConnectException(address, "TLS: " + (e.InnerException ?? e).Message.ReplaceLineEndings(" "), e);
-        }
-        catch (SocketException e)
-        {
-            socket.Dispose();
-            throw new RemotingConnectException(address, e.Message, e);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
+            var reason = e switch
+            {
+                OperationCanceledException => $"no connection within {_options.ConnectTimeout.TotalMilliseconds:0} ms",
+                AuthenticationException or IOException => "TLS: " + (e.InnerException ?? e).Message.ReplaceLineEndings(" "),
+                SocketException => e.Message,
+                _ => null,
+            };
+            if (reason is null) throw;
+            throw new RemotingConnectException(address, reason, e);
         }
     }
 

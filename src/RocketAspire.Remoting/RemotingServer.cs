@@ -84,7 +84,7 @@ internal sealed class RemotingServer(RequestDispatcher dispatcher, RemotingServe
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
-                var holder = PortHolder.Describe(endpoint.Port);
+                var holder = SystemPorts.Current.DescribeListener(endpoint.Port);
                 throw new RemotingBindException(
                     endpoint,
                     holder is null ? "the address is in use" : $"the address is in use by {holder}",

@@ -50,14 +50,9 @@ internal static class RemotingTelemetry
     private static Dictionary<int, string> NamesOf([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicFields)] Type codes)
     {
         var names = new Dictionary<int, string>();
-        foreach (
-            var field in codes
-                .GetFields(BindingFlags.Public | BindingFlags.Static)
-                .Where(static f => f.IsLiteral && f.FieldType == typeof(int))
-        )
-        {
+        var fields = codes.GetFields(BindingFlags.Public | BindingFlags.Static);
+        foreach (var field in fields.Where(static one => one.IsLiteral && one.FieldType == typeof(int)))
             names.TryAdd((int)field.GetRawConstantValue()!, JsonNamingPolicy.SnakeCaseLower.ConvertName(field.Name));
-        }
         return names;
     }
 }

@@ -78,36 +78,25 @@ internal sealed class RequestDispatcher
         CancellationToken cancellationToken
     )
     {
-        if (_guard is not null && Refuse(connection, request) is { } refusal) return new(refusal);
-        if (!_table.TryGetValue(request.Code, out var processor))
-        {
-            return new(
-                Unsupported?.Invoke(request)
-                    ?? request.CreateResponse(ResponseCode.RequestCodeNotSupported, $" request type {request.Code} not supported")
-            );
-        }
         try
         {
-            return processor.ProcessAsync(connection, request, cancellationToken);
+            if (_guard?.Refuse(connection, request) is { } refusal)
+            {
+                RemotingLog.Refused(_logger, request.Code, connection.RemoteAddress, refusal.Remark);
+                return new(request.CreateResponse(refusal.Code, refusal.Remark));
+            }
+
+            if (_table.TryGetValue(request.Code, out var processor)) return processor.ProcessAsync(connection, request, cancellationToken);
         }
         catch (Exception e)
         {
             return new(Failed(connection, request, e));
         }
-    }
 
-    private RemotingCommand? Refuse(RemotingConnection connection, RemotingCommand request)
-    {
-        try
-        {
-            if (_guard!.Refuse(connection, request) is not { } refusal) return null;
-            RemotingLog.Refused(_logger, request.Code, connection.RemoteAddress, refusal.Remark);
-            return request.CreateResponse(refusal.Code, refusal.Remark);
-        }
-        catch (Exception e)
-        {
-            return Failed(connection, request, e);
-        }
+        return new(
+            Unsupported?.Invoke(request)
+                ?? request.CreateResponse(ResponseCode.RequestCodeNotSupported, $" request type {request.Code} not supported")
+        );
     }
 
     private RemotingCommand Failed(RemotingConnection connection, RemotingCommand request, Exception exception)

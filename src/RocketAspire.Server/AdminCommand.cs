@@ -45,7 +45,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
     /// <param name="args">The name of the command, then its options, each with a value except the last.</param>
     private static async Task RunAsync(string home, string[] args)
     {
-        if (args.Length == 0) throw new CommandException(ExitCode.Configuration, "admin: the command is missing");
+        if (args.Length == 0) throw new CommandException("admin: the command is missing");
         var options = args[1..].Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[^1], StringComparer.Ordinal);
         var nameServers = NameServerList.Parse(options.GetValueOrDefault("-n") ?? Environment.GetEnvironmentVariable("NAMESRV_ADDR"));
         var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account(home), Tls = Tls() });
@@ -57,7 +57,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
             }
             catch (RocketMQException e)
             {
-                throw new CommandException(ExitCode.Runtime, $"{args[0]}: {e.Message}");
+                throw new CommandException($"{args[0]}: {e.Message}", ExitCode.Runtime);
             }
         }
     }
@@ -93,7 +93,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         "updateTopic" => OnEachAsync(address => _admin.CreateTopicAsync(address, Topic()), onlyMasters: true),
         "updateSubGroup" => OnEachAsync(Send(RequestCode.UpdateAndCreateSubscriptiongroup, null, Group().Encode()), onlyMasters: true),
         "updateUser" when options.ContainsKey("-p") == options.ContainsKey("-t") =>
-            throw new CommandException(ExitCode.Configuration, "admin: updateUser takes either -p or -t"),
+            throw new CommandException("admin: updateUser takes either -p or -t"),
         "createUser" or "updateUser" => OnEachAsync(Send(
             command == "createUser" ? RequestCode.AuthCreateUser : RequestCode.AuthUpdateUser, new() { { "username", Given("-u") } },
             new UserInfo(Given("-u"), options.GetValueOrDefault("-p"), options.GetValueOrDefault("-t")).Encode())),
@@ -101,17 +101,17 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         "updateAcl" => OnEachAsync(Send(RequestCode.AuthUpdateAcl, new() { { "subject", Given("-s") } }, Policies().Encode())),
         "deleteAcl" => OnEachAsync(
             Send(RequestCode.AuthDeleteAcl, new() { { "subject", Given("-s") }, { "resource", Given("-r") } }, null)),
-        _ => throw new CommandException(ExitCode.Configuration, $"admin: {command} is not among the commands of setup.sh; use rocketmq"),
+        _ => throw new CommandException($"admin: {command} is not among the commands of setup.sh; use rocketmq"),
     };
 
     private string Given(string option) =>
-        options.GetValueOrDefault(option) ?? throw new CommandException(ExitCode.Configuration, $"admin: {option} is missing");
+        options.GetValueOrDefault(option) ?? throw new CommandException($"admin: {option} is missing");
 
     private int Number(string option) => int.Parse(Given(option), CultureInfo.InvariantCulture);
 
     private SortedDictionary<string, string>? Attributes(string option) =>
         TopicAttributes.TryParse(options.GetValueOrDefault(option), out var changes) is { } problem
-            ? throw new CommandException(ExitCode.Configuration, $"admin: {option}: {problem}")
+            ? throw new CommandException($"admin: {option}: {problem}")
             : changes;
 
     private byte[] ListOf(string key) => Encoding.UTF8.GetBytes($$"""{"{{key}}":{{File.ReadAllText(Given("-f"))}}}""");

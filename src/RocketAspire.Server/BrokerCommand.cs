@@ -33,7 +33,7 @@ internal static class BrokerCommand
         if (options is null)
         {
             var text = line.ConfigFile is null ? $"broker: {problem}" : $"broker: {line.ConfigFile}: {problem}";
-            throw new CommandException(ExitCode.Configuration, text);
+            throw new CommandException(text);
         }
         options = WithFlags(options, line) with { Tls = TlsFile.Read("broker", settings.File) };
 
@@ -67,7 +67,7 @@ internal static class BrokerCommand
             {
                 var reason = await node.Failed.ConfigureAwait(false);
                 var what = node.Store.Invariants.Broken.IsCompleted ? "an internal check has failed" : "this node had to leave its group";
-                throw new CommandException(ExitCode.Runtime, $"broker: {what}: {reason}");
+                throw new CommandException($"broker: {what}: {reason}", ExitCode.Runtime);
             }
 
             Log.Stopping(logger);
@@ -106,19 +106,13 @@ internal static class BrokerCommand
                 var address =
                     host.Length == 0 ? options.BindAddress
                     : IPAddress.TryParse(host, out var given) ? given
-                    : throw new CommandException(ExitCode.Configuration, $"broker: metricsPromExporterHost: '{host}' is no IP address");
+                    : throw new CommandException($"broker: metricsPromExporterHost: '{host}' is no IP address");
                 return observed with { Prometheus = new IPEndPoint(address, settings.Get(BrokerConf.MetricsPromExporterPort)) };
             case MetricsExporterType.OtlpGrpc:
                 var target = settings.Get(BrokerConf.MetricsGrpcExporterTarget);
-                return Uri.TryCreate(target, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"
-                    ? observed with
-                    {
-                        MetricsTarget = uri,
-                    }
-                    : throw new CommandException(
-                        ExitCode.Configuration,
-                        $"broker: metricsGrpcExporterTarget: '{target}' is no address such as http://127.0.0.1:4317"
-                    );
+                var uri = ObservabilityOptions.TargetOf(target) ?? throw new CommandException(
+                    $"broker: metricsGrpcExporterTarget: '{target}' is no address such as http://127.0.0.1:4317");
+                return observed with { MetricsTarget = uri };
             default:
                 return observed;
         }
@@ -130,7 +124,6 @@ internal static class BrokerCommand
         if (options.Raft is not { } group)
         {
             throw new CommandException(
-                ExitCode.Configuration,
                 $"broker: {(line.ForceNewGroup ? "--force-new-group" : "--leader-address")}: only for a DLedger node "
                     + $"(enableDLegerCommitLog=true)"
             );
@@ -139,7 +132,6 @@ internal static class BrokerCommand
         if (line.LeaderAddress is not null && options.BehaveLike is { LeaderKeepsOwnAddress: true } release)
         {
             throw new CommandException(
-                ExitCode.Configuration,
                 $"broker: --leader-address: with behaveLike={release} a leader registers its own address; leave the switch out");
         }
 

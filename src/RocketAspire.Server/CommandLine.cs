@@ -61,7 +61,7 @@ internal sealed record CommandLine
         var problem = given.UnmatchedTokens is [var unknown, ..] ? $"unknown argument '{unknown}'"
             : given.Errors is [var error, ..] ? error.Message.TrimEnd('.')
             : null;
-        if (problem is not null) throw new CommandException(ExitCode.Configuration, $"{command}: {problem} (see {command} -h)");
+        if (problem is not null) throw new CommandException($"{command}: {problem} (see {command} -h)");
         var switches = given.CommandResult.Children.OfType<OptionResult>().Where(static one => !one.Implicit)
             .ToDictionary(static one => one.Option.Name, static one => one.Tokens);
         return new()
@@ -117,25 +117,21 @@ internal sealed record CommandLine
     private static IPEndPoint Endpoint(string command, string name, string text)
     {
         if (IPEndPoint.TryParse(AddressText.Clean(text), out var endpoint) && endpoint.Port > 0) return endpoint;
-        throw new CommandException(ExitCode.Configuration, $"{command}: {name}: '{text}' is not ip:port");
+        throw new CommandException($"{command}: {name}: '{text}' is not ip:port");
     }
 
     private static string HostsAndPorts(string command, string name, string text)
     {
         text = AddressText.Clean(text);
-        return Array.TrueForAll(text.Split(','), static one =>
-        {
-            var colon = one.LastIndexOf(':');
-            return colon > 0
-                && !one.Contains('/')
-                && ushort.TryParse(one.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-                && port > 0;
-        }) ? text : throw new CommandException(ExitCode.Configuration, $"{command}: {name}: '{text}' is not host:port");
+        return text.Split(',').All(IsHostAndPort) ? text : throw new CommandException($"{command}: {name}: '{text}' is not host:port");
+
+        static bool IsHostAndPort(string one) =>
+            one.LastIndexOf(':') is > 0 and var colon && !one.Contains('/') && PortOf(one[(colon + 1)..]) is not null;
     }
 
-    private static int? Port(string command, string name, string text)
-    {
-        if (ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0) return port;
-        throw new CommandException(ExitCode.Configuration, $"{command}: {name}: '{text}' is not a port from 1 to 65535");
-    }
+    private static int? Port(string command, string name, string text) =>
+        PortOf(text) ?? throw new CommandException($"{command}: {name}: '{text}' is not a port from 1 to 65535");
+
+    private static int? PortOf(string text) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0 ? port : null;
 }

@@ -30,16 +30,15 @@ internal sealed record ConfigFile(PropertiesFile Pairs, IReadOnlyList<string> Re
         try
         {
             if (Directory.Exists(full))
-                throw new CommandException(ExitCode.Configuration, $"{command}: {path} is a folder, not a settings file");
-            if (!File.Exists(full)) throw new CommandException(ExitCode.Configuration, $"{command}: there is no settings file {full}");
+                throw new CommandException($"{command}: {path} is a folder, not a settings file");
+            if (!File.Exists(full)) throw new CommandException($"{command}: there is no settings file {full}");
             return new FileInfo(full).Length <= SettingsFile.MaxBytes
                 ? File.ReadAllBytes(full)
-                : throw new CommandException(
-                    ExitCode.Configuration, $"{command}: {path} is larger than {SettingsFile.MaxBytes} bytes, so no settings file");
+                : throw new CommandException($"{command}: {path} is larger than {SettingsFile.MaxBytes} bytes, so no settings file");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException(ExitCode.Configuration, $"{command}: the settings file {path} can't be read: {e.Message}");
+            throw new CommandException($"{command}: the settings file {path} can't be read: {e.Message}");
         }
     }
 
@@ -47,7 +46,7 @@ internal sealed record ConfigFile(PropertiesFile Pairs, IReadOnlyList<string> Re
     {
         var content = ReadBytes(command, path);
         var file = SettingsFile.Read(content, catalogue);
-        if (file.Failure is { } failure) throw new CommandException(ExitCode.Configuration, $"{command}: {path}: {failure}");
+        if (file.Failure is { } failure) throw new CommandException($"{command}: {path}: {failure}");
         var remarks = file.Remarks.Select(static remark => remark.ToString()).ToList();
         if (file.Pairs.Lines.Count == 0) remarks.Add("the file has no settings: the defaults are in force");
         return new ConfigFile(EarlierPlaces.Keep(file.Pairs, content, remarks), remarks);
@@ -56,18 +55,10 @@ internal sealed record ConfigFile(PropertiesFile Pairs, IReadOnlyList<string> Re
     /// <exception cref="CommandException">With the first error and how many more there are.</exception>
     public static void ThrowOnErrors(string command, string? path, IReadOnlyList<ConfProblem> problems)
     {
-        ConfProblem? first = null;
-        var more = -1;
-        foreach (var problem in problems)
-        {
-            if (problem.Severity != ConfSeverity.Error) continue;
-            first ??= problem;
-            more++;
-        }
-
-        if (first is null) return;
-        var rest = more > 0 ? $" (and {more} more)" : "";
-        throw new CommandException(ExitCode.Configuration, $"{command}: {path}: {first}{rest}");
+        var errors = problems.Where(static problem => problem.Severity == ConfSeverity.Error).ToList();
+        if (errors.Count == 0) return;
+        var rest = errors.Count > 1 ? $" (and {errors.Count - 1} more)" : "";
+        throw new CommandException($"{command}: {path}: {errors[0]}{rest}");
     }
 
     /// <summary>One "key=value" a line, sorted.</summary>

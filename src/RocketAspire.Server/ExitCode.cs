@@ -12,7 +12,7 @@ internal static class ExitCode
 }
 
 /// <summary>Ends the process with one line on stderr.</summary>
-internal sealed class CommandException(int exitCode, string message) : Exception(message)
+internal sealed class CommandException(string message, int exitCode = Server.ExitCode.Configuration) : Exception(message)
 {
     public int ExitCode => exitCode;
 }

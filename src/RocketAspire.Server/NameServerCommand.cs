@@ -55,7 +55,7 @@ internal static class NameServerCommand
             }
             else if (key.Check(entry.Value) is { } wrong)
             {
-                throw new CommandException(ExitCode.Configuration, $"namesrv: {line.ConfigFile}: line {entry.Line}: {entry.Key}: {wrong}");
+                throw new CommandException($"namesrv: {line.ConfigFile}: line {entry.Line}: {entry.Key}: {wrong}");
             }
             else if ((key.IsHonoured || NameServerSettings.Has(entry.Key)) && TlsConf.Find(entry.Key) is null)
             {
@@ -73,7 +73,7 @@ internal static class NameServerCommand
         foreach (var problem in problems)
         {
             if (!problem.EndsWith("no setting of this name server", StringComparison.Ordinal))
-                throw new CommandException(ExitCode.Configuration, $"namesrv: {line.ConfigFile}: {problem}");
+                throw new CommandException($"namesrv: {line.ConfigFile}: {problem}");
         }
 
         return WithChanges(options, line, warnings);

@@ -31,6 +31,10 @@ internal sealed record ObservabilityOptions(string Node, int? HealthPort, IPEndP
         bool.TryParse(Environment.GetEnvironmentVariable("ROCKETMQ_TRACE_HOUSEKEEPING"), out var isOn) && isOn;
 
     public bool IsWanted => HealthPort is not null || Prometheus is not null || MetricsTarget is not null || HasOtlp;
+
+    /// <summary>Null unless the text is an HTTP address.</summary>
+    public static Uri? TargetOf(string? text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" ? uri : null;
 }
 
 /// <summary>
@@ -60,7 +64,7 @@ internal static class Observability
         }
         catch (IOException e)
         {
-            throw new CommandException(ExitCode.Runtime, $"health or metrics can't be served: {e.Message}");
+            throw new CommandException($"health or metrics can't be served: {e.Message}", ExitCode.Runtime);
         }
 
         if (options.HasOtlp && host.Services.GetServices<ILoggerProvider>().FirstOrDefault() is { } provider) log.AddProvider(provider);

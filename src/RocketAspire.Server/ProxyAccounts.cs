@@ -31,7 +31,7 @@ internal static class ProxyAccounts
                     ?? throw config.Wrong("enableACL", "where conf/plain_acl.yml lies isn't known: set ROCKETMQ_HOME");
         }
         file = Path.GetFullPath(file);
-        if (!File.Exists(file)) throw new CommandException(ExitCode.Configuration, $"proxy: --acl: there is no file {file}");
+        if (!File.Exists(file)) throw new CommandException($"proxy: --acl: there is no file {file}");
         var folder = Path.GetDirectoryName(file)!;
         return new AclOptions(folder, file, Path.Combine(folder, "acl"));
     }
@@ -84,9 +84,12 @@ internal static class ProxyAccounts
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException(ExitCode.Configuration, $"proxy: {ToolsFile.Name}: {e.Message}");
+            throw new CommandException($"proxy: {ToolsFile.Name}: {e.Message}");
         }
     }
+
+    public static IEnumerable<(string Name, bool IsGroup, bool Publish, bool Subscribe)> NeedsOf(AccessRequest request) =>
+        request.Needs.Select(static need => (need.Name, need.IsGroup, need.Publish, need.Subscribe));
 
     /// <summary><c>{"accessKey":"…","secretKey":"…"}</c>, as text or as it is.</summary>
     private static AclCredentials Parse(ProxyConfigFile config, string text)
@@ -117,25 +120,11 @@ internal static class ProxyAccounts
 internal sealed class PlainAccessRules(AclV1Accounts accounts) : IAccessRules
 {
     public ValueTask<string?> RefuseAsync(AccessRequest request, CancellationToken cancellationToken) =>
-        new(
-            accounts.Refuse(
-                request.AccessKey,
-                request.Remote,
-                request.Signature,
-                request.Signed,
-                request.Needs.Select(static need => (need.Name, need.IsGroup, need.Publish, need.Subscribe))
-            )
-        );
+        new(accounts.Refuse(request.AccessKey, request.Remote, request.Signature, request.Signed, ProxyAccounts.NeedsOf(request)));
 }
 
 internal sealed class BrokerUserRules(AclV2RemoteUsers users) : IAccessRules
 {
     public ValueTask<string?> RefuseAsync(AccessRequest request, CancellationToken cancellationToken) =>
-        users.RefuseAsync(
-            request.AccessKey,
-            request.Remote,
-            request.Signature,
-            request.Signed,
-            request.Needs.Select(static need => (need.Name, need.IsGroup, need.Publish, need.Subscribe))
-        );
+        users.RefuseAsync(request.AccessKey, request.Remote, request.Signature, request.Signed, ProxyAccounts.NeedsOf(request));
 }

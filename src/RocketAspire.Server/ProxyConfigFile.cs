@@ -76,7 +76,7 @@ internal sealed class ProxyConfigFile
     public void Remark(string name, string text) => _remarks.Add($"{name}: {text}");
 
     public CommandException Wrong(string name, string problem) =>
-        new(ExitCode.Configuration, $"proxy: {(Path is null ? "" : Path + ": ")}{(name.Length > 0 ? name + ": " : "")}{problem}");
+        new($"proxy: {(Path is null ? "" : Path + ": ")}{(name.Length > 0 ? name + ": " : "")}{problem}");
 
     private static long? WholeOf(JsonElement value)
     {
@@ -100,7 +100,6 @@ internal sealed class ProxyConfigFile
             catch (JsonException)
             {
                 throw new CommandException(
-                    ExitCode.Configuration,
                     $"proxy: {Path}: line {(e.LineNumber ?? 0) + 1}: not JSON; write {{ \"grpcServerPort\": 8081 }}, with commas "
                         + "between settings");
             }

@@ -19,14 +19,11 @@ internal static class ProxySettings
     {
         if ((line.ProxyMode ?? config.Text("proxyMode")) is { } mode && !mode.Equals("cluster", StringComparison.OrdinalIgnoreCase))
         {
-            throw new CommandException(
-                ExitCode.Configuration,
-                $"proxy: proxyMode: '{mode}' can't be, only cluster: brokers run by themselves"
-            );
+            throw new CommandException($"proxy: proxyMode: '{mode}' can't be, only cluster: brokers run by themselves");
         }
         var given = line.NameServers ?? config.Text("namesrvAddr") ?? Environment.GetEnvironmentVariable("NAMESRV_ADDR");
         if (!NameServerList.TryParse(given, out var nameServers, out var problem))
-            throw new CommandException(ExitCode.Configuration, $"proxy: -n: {problem}");
+            throw new CommandException($"proxy: -n: {problem}");
         var options = new ProxyOptions { NameServers = nameServers, Tls = Tls(config) };
         if (config.Number("grpcServerPort", 1, ushort.MaxValue) is { } port)
             options = options with { Listen = new IPEndPoint(options.Listen.Address, port) };
@@ -36,8 +33,7 @@ internal static class ProxySettings
         {
             options = ImitatedRelease.Find(name) is { HasProxy: true } release
                 ? options with { BehaveLike = release }
-                : throw new CommandException(
-                    ExitCode.Configuration, $"proxy: --behave-like: '{name}' is no release with a proxy; use 5.3 or 5.5");
+                : throw new CommandException($"proxy: --behave-like: '{name}' is no release with a proxy; use 5.3 or 5.5");
         }
 
         return WithLimits(WithRemoting(options, line, config), config);
@@ -67,12 +63,9 @@ internal static class ProxySettings
                     : throw config.Wrong("metricsPromExporterHost", $"'{host}' is no IP address");
                 return observed with { Prometheus = new IPEndPoint(address, port) };
             case "OTLP_GRPC" or "1":
-                return Uri.TryCreate(target, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"
-                    ? observed with
-                    {
-                        MetricsTarget = uri,
-                    }
-                    : throw config.Wrong("metricsGrpcExporterTarget", $"'{target}' is no address such as http://127.0.0.1:4317");
+                var uri = ObservabilityOptions.TargetOf(target)
+                    ?? throw config.Wrong("metricsGrpcExporterTarget", $"'{target}' is no address such as http://127.0.0.1:4317");
+                return observed with { MetricsTarget = uri };
             case var other:
                 throw config.Wrong("metricsExporterType", $"'{other}' is not DISABLE, PROM or OTLP_GRPC");
         }

@@ -51,10 +51,9 @@ internal static class ServerCommand
                     Console.Out.WriteLine(Usage);
                     return ExitCode.Success;
                 case "":
-                    throw new CommandException(ExitCode.Configuration, "RocketAspire.Server: say namesrv, broker or proxy first (see -h)");
+                    throw new CommandException("RocketAspire.Server: say namesrv, broker or proxy first (see -h)");
                 default:
                     throw new CommandException(
-                        ExitCode.Configuration,
                         $"RocketAspire.Server: unknown command '{command}', it must be namesrv, broker or proxy (see -h)"
                     );
             }
@@ -63,11 +62,8 @@ internal static class ServerCommand
         {
             return Fail(e.ExitCode, e.Message);
         }
-        catch (RemotingBindException e)
-        {
-            return Fail(ExitCode.Runtime, $"{command}: {e.Message}");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException or InvalidDataException)
+        catch (Exception e) when (e is RemotingBindException or IOException or UnauthorizedAccessException or SocketException
+            or InvalidDataException)
         {
             return Fail(ExitCode.Runtime, $"{command}: {e.Message}");
         }

@@ -15,7 +15,7 @@ internal static class TlsFile
         // Apache's nodes ignore a missing file. A file that the settings name has to exist.
         var file = named is null && !File.Exists(path) ? PropertiesFile.Empty : ConfigFile.Read(command, path, SettingsCatalogue.Tls).Pairs;
         return TlsSettings.Read(name => (IsOfTheFile(name) ? file.Get(name) : null) ?? Own(name), out var problem)
-            ?? throw new CommandException(ExitCode.Configuration, $"{command}: {problem}");
+            ?? throw new CommandException($"{command}: {problem}");
     }
 
     private static bool IsOfTheFile(string name) => name != TlsConf.ServerMode.Name && name != TlsConf.Enable.Name;

@@ -75,7 +75,7 @@ internal sealed class MessageStore : IAsyncDisposable, IStoreListener
         _reader = new QueueReader(_log, _queues, mender, Repair, () => ConfirmOffset, logger);
         Retention = new StoreRetention(_log, _queues, _cutter, mender);
         Deletion = new TopicDeletion(_log, _commit, _dispatcher, _checkpointer, time);
-        Queries = new StoreQueries(_log, _queues, _index, _reader);
+        Queries = new StoreQueries(_queues, _index, _reader);
     }
 
     /// <summary>A message has become readable. Raised on the dispatch thread; a handler must be quick and must not throw.</summary>
@@ -167,20 +167,10 @@ internal sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// Appends a record to which <c>maxMessageSize</c> doesn't apply: a copy of a message that was accepted under an earlier limit, or a
     /// record of the broker's own.
     /// </summary>
-    public AppendResult AppendAccepted(MessageRecord m)
-    {
-        var append = new PendingAppend(m) { IsAccepted = true };
-        _log.Append([append]);
-        return append.Result;
-    }
+    public AppendResult AppendAccepted(MessageRecord m) => _log.Append(new PendingAppend(m) { IsAccepted = true });
 
     /// <summary>Appends messages of one topic and queue side by side; all or none.</summary>
-    public AppendResult AppendBatch(IReadOnlyList<MessageRecord> batch)
-    {
-        var append = new PendingAppend(batch);
-        _log.Append([append]);
-        return append.Result;
-    }
+    public AppendResult AppendBatch(IReadOnlyList<MessageRecord> batch) => _log.Append(new PendingAppend(batch));
 
     /// <summary>
     /// Appends in this order and with as few writes as the files allow; when it returns, each one has its result. A failed write fails the

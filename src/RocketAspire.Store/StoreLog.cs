@@ -53,7 +53,7 @@ internal static partial class StoreLog
     [LoggerMessage(15, LogLevel.Error, "An observer of arrivals failed")]
     public static partial void ObserverFailed(ILogger logger, Exception cause);
 
-    [LoggerMessage(16, LogLevel.Warning, "Entry {QueueOffset} of {Topic}/{QueueId} was damaged; rebuilt from its message at {Position}")]
+    [LoggerMessage(17, LogLevel.Warning, "Entry {QueueOffset} of {Topic}/{QueueId} was damaged; rebuilt from its message at {Position}")]
     public static partial void EntryMended(ILogger logger, string topic, int queueId, long queueOffset, long position);
 
     [LoggerMessage(19, LogLevel.Error, "The log is damaged from {From} to {To}; the messages there are lost, those behind it are kept")]

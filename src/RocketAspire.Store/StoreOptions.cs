@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace RocketAspire.Store;
 
 internal enum FlushMode
@@ -35,30 +37,15 @@ internal sealed record StoreOptions
     public long CommitLogFileSizeBytes
     {
         get;
-        init =>
-            field =
-                value >= 4096
-                    ? value
-                    : throw new ArgumentOutOfRangeException(
-                        nameof(CommitLogFileSizeBytes),
-                        value,
-                        "mappedFileSizeCommitLog must be at least 4096 bytes."
-                    );
+        init => field = Checked(value, value >= 4096, "mappedFileSizeCommitLog must be at least 4096 bytes.");
     } = 1L << 30;
 
     /// <summary>mappedFileSizeConsumeQueue: a multiple of 20 bytes, the size of an entry.</summary>
     public int ConsumeQueueFileSizeBytes
     {
         get;
-        init =>
-            field =
-                value > 0 && value % 20 == 0
-                    ? value
-                    : throw new ArgumentOutOfRangeException(
-                        nameof(ConsumeQueueFileSizeBytes),
-                        value,
-                        "mappedFileSizeConsumeQueue must be a multiple of 20 bytes, 6000000 by default."
-                    );
+        init => field =
+            Checked(value, value > 0 && value % 20 == 0, "mappedFileSizeConsumeQueue must be a multiple of 20 bytes, 6000000 by default.");
     } = 6_000_000;
 
     /// <summary>Files of consume queues that are open at once; null: half of what the process may open.</summary>
@@ -70,15 +57,7 @@ internal sealed record StoreOptions
     public int FlushIntervalMs
     {
         get;
-        init =>
-            field =
-                value > 0
-                    ? value
-                    : throw new ArgumentOutOfRangeException(
-                        nameof(FlushIntervalMs),
-                        value,
-                        "flushIntervalCommitLog must be at least 1 ms."
-                    );
+        init => field = Checked(value, value > 0, "flushIntervalCommitLog must be at least 1 ms.");
     } = 500;
 
     /// <summary>
@@ -87,29 +66,14 @@ internal sealed record StoreOptions
     public int CheckpointIntervalMs
     {
         get;
-        init =>
-            field =
-                value > 0
-                    ? value
-                    : throw new ArgumentOutOfRangeException(
-                        nameof(CheckpointIntervalMs),
-                        value,
-                        "The checkpoint interval must be at least 1 ms."
-                    );
+        init => field = Checked(value, value > 0, "The checkpoint interval must be at least 1 ms.");
     } = 10_000;
 
     /// <summary>maxMessageSize: of a message's body, and of a batch's whole body.</summary>
     public int MaxMessageSizeBytes
     {
         get;
-        init =>
-            field = value is > 0 and <= 1 << 29
-                ? value
-                : throw new ArgumentOutOfRangeException(
-                    nameof(MaxMessageSizeBytes),
-                    value,
-                    "maxMessageSize must be between 1 and 536870912 bytes."
-                );
+        init => field = Checked(value, value is > 0 and <= 1 << 29, "maxMessageSize must be between 1 and 536870912 bytes.");
     } = 4 * 1024 * 1024;
 
     public ConfirmMode Confirm { get; init; } = ConfirmMode.WhenStored;
@@ -121,18 +85,14 @@ internal sealed record StoreOptions
     public int IndexSlots
     {
         get;
-        init =>
-            field =
-                value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(IndexSlots), value, "maxHashSlotNum must be at least 1.");
+        init => field = Checked(value, value > 0, "maxHashSlotNum must be at least 1.");
     } = 5_000_000;
 
     /// <summary>maxIndexNum: entries of an index file.</summary>
     public int IndexEntries
     {
         get;
-        init =>
-            field =
-                value > 1 ? value : throw new ArgumentOutOfRangeException(nameof(IndexEntries), value, "maxIndexNum must be at least 2.");
+        init => field = Checked(value, value > 1, "maxIndexNum must be at least 2.");
     } = 20_000_000;
 
     /// <summary>messageDelayLevel as milliseconds, level 1 first: what a scheduled message's queue entry is computed from.</summary>
@@ -154,4 +114,7 @@ internal sealed record StoreOptions
     public Func<bool>? HasOtherCopy { get; init; }
 
     internal bool CanCopyLogBack() => Confirm == ConfirmMode.Manual || HasOtherCopy?.Invoke() == true;
+
+    private static T Checked<T>(T value, bool isValid, string rule, [CallerMemberName] string property = "") =>
+        isValid ? value : throw new ArgumentOutOfRangeException(property, value, rule);
 }

@@ -1,5 +1,4 @@
 using RocketAspire.Store.Index;
-using RocketAspire.Store.Log;
 using RocketAspire.Store.Queues;
 
 namespace RocketAspire.Store;
@@ -25,38 +24,25 @@ internal enum TimeBoundary
 internal readonly record struct QueueEntryInfo(long PhysicalOffset, int Size, long TagsCode);
 
 /// <summary>What admin tools ask of the store: single records as bytes, queue entries, times.</summary>
-internal sealed class StoreQueries
+internal sealed class StoreQueries(QueueTable queues, MessageIndex? keyIndex, QueueReader reader)
 {
-    private readonly CommitLog _log;
-    private readonly QueueTable _queues;
-    private readonly MessageIndex? _index;
-    private readonly QueueReader _reader;
-
-    internal StoreQueries(CommitLog log, QueueTable queues, MessageIndex? index, QueueReader reader)
-    {
-        _log = log;
-        _queues = queues;
-        _index = index;
-        _reader = reader;
-    }
-
     /// <summary>Store time (Unix milliseconds) and physical offset of what was indexed last; zeros when nothing was.</summary>
-    public (long StoreTimestamp, long PhysicalOffset) IndexEnd => _index?.End ?? default;
+    public (long StoreTimestamp, long PhysicalOffset) IndexEnd => keyIndex?.End ?? default;
 
     /// <summary>
     /// Physical offsets of messages with this key (or UNIQ_KEY), newest first, stored between two Unix milliseconds (to the second).
     /// </summary>
     /// <remarks>Different keys may share a hash: look at the records.</remarks>
     public IReadOnlyList<long> FindByKey(string topic, string key, int maxMessages, long beginMs, long endMs) =>
-        _index?.Find(topic, key, maxMessages, beginMs, endMs) ?? [];
+        keyIndex?.Find(topic, key, maxMessages, beginMs, endMs) ?? [];
 
     /// <summary>The bytes of the record that begins at the offset; empty when none does, or it isn't confirmed or is damaged.</summary>
-    public byte[] ReadRecordBytes(long physicalOffset) => _reader.ReadRecordBytes(physicalOffset) ?? [];
+    public byte[] ReadRecordBytes(long physicalOffset) => reader.ReadRecordBytes(physicalOffset) ?? [];
 
     /// <summary>Entries of a queue from an index on, fewer when it ends. Null when there is no such queue.</summary>
     public IReadOnlyList<QueueEntryInfo>? ReadEntries(string topic, int queueId, long index, int count)
     {
-        if (_queues.Find(topic, queueId) is not { } queue) return null;
+        if (queues.Find(topic, queueId) is not { } queue) return null;
         var entries = new List<QueueEntryInfo>();
         if (index < queue.Min) return entries;
         Span<byte> raw = stackalloc byte[QueueEntry.Bytes * 64];
@@ -77,8 +63,8 @@ internal sealed class StoreQueries
     /// <summary>The message of a queue that a time in Unix milliseconds stands for; 0 in an empty queue.</summary>
     public long OffsetByTime(string topic, int queueId, long timestampMs, TimeBoundary boundary = TimeBoundary.Nearest)
     {
-        if (boundary == TimeBoundary.Nearest) return _reader.OffsetByTime(topic, queueId, timestampMs);
-        if (_queues.Find(topic, queueId) is not { } queue) return 0;
+        if (boundary == TimeBoundary.Nearest) return reader.OffsetByTime(topic, queueId, timestampMs);
+        if (queues.Find(topic, queueId) is not { } queue) return 0;
 
         // Store times rise with the offsets, so both boundaries are found by halving: the first one that is younger than the limit.
         var limit = boundary == TimeBoundary.Lower ? timestampMs : timestampMs == long.MaxValue ? timestampMs : timestampMs + 1;
@@ -88,7 +74,7 @@ internal sealed class StoreQueries
         {
             var middle = low + ((high - low) / 2);
             // A damaged message has no time. The search goes on before it, so that a reset repeats messages and skips none.
-            if (_reader.StoreTimeAt(topic, queueId, middle) is var stored && (stored >= limit || stored <= 0)) high = middle;
+            if (reader.StoreTimeAt(topic, queueId, middle) is var stored && (stored >= limit || stored <= 0)) high = middle;
             else low = middle + 1;
         }
 

@@ -1,6 +1,7 @@
 using RocketAspire.Broker;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Local;
+using RocketAspire.Remoting;
 using RocketAspire.Testing.Nodes;
 
 namespace RocketAspire.Testing;
@@ -129,14 +130,7 @@ public sealed class RocketMQTestBroker
     /// <summary>A start includes the wait for the registration, and a stop must not interrupt it.</summary>
     private async Task InTurnAsync(Func<Task> change, CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await change().ConfigureAwait(false);
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        await change().ConfigureAwait(false);
     }
 }

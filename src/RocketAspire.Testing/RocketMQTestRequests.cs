@@ -56,7 +56,15 @@ public sealed class RocketMQTestRequests
         && (request.ExtFields[QueueIdOfV2] == NoQueue || request.ExtFields[SysFlagOfV2] == RolledBack);
 
     /// <summary>The broker's processors work behind these rules.</summary>
-    internal IRequestProcessor Wrap(IRequestProcessor processor) => new Guarded(processor, this);
+    internal IRequestProcessor Wrap(IRequestProcessor inner) => new Processor(inner.Code, async (connection, request, token) =>
+    {
+        var rule = Take(request);
+        if (rule is { ResponseCode: { } code }) return request.CreateResponse(code, "the test has this broker refuse the request");
+        var response = await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
+        if (rule is null) return response;
+        connection.Close();
+        return null;
+    });
 
     private void Add(int? responseCode, int? times, ReadOnlySpan<int> requestCodes)
     {
@@ -79,27 +87,5 @@ public sealed class RocketMQTestRequests
     private sealed record Rule(int? ResponseCode, int[] RequestCodes)
     {
         public int? Left { get; set; }
-    }
-
-    private sealed class Guarded(IRequestProcessor inner, RocketMQTestRequests requests) : IRequestProcessor
-    {
-        public int Code => inner.Code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
-            requests.Take(request) switch
-            {
-                null => inner.ProcessAsync(connection, request, cancellationToken),
-                { ResponseCode: { } code } => new(request.CreateResponse(code, "the test has this broker refuse the request")),
-                _ => DropAsync(connection, request, cancellationToken),
-            };
-
-        private async ValueTask<RemotingCommand?> DropAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            await inner.ProcessAsync(connection, request, cancellationToken).ConfigureAwait(false);
-            connection.Close();
-            return null;
-        }
     }
 }

@@ -24,14 +24,16 @@ public sealed class ApplicationTests : TemporaryFolderCase
         var ct = Limited(Limit);
         await using var builder = Application("--topology", "2m");
         var cluster = builder.AddRocketMQ("rocketmq");
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
 
         await app.ResourceNotifications.WaitForResourceAsync(Neighbour, KnownResourceStates.Running, ct);
         await app.ResourceNotifications.WaitForResourceAsync("rocketmq", KnownResourceStates.FailedToStart, ct);
         await app.ResourceNotifications.WaitForResourceAsync("broker-a", KnownResourceStates.FailedToStart, ct);
         const string Line = "rocketmq can't start: --topology: '2m' is not allowed; "
             + "allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single";
-        Assert.Equal([Line], await LogAsync(app, cluster.Resource, Line, ct));
+        var logged = Assert.Single(await app.LogsAsync(cluster.Resource, Line, ct));
+        // A line begins with its time.
+        Assert.Equal(Line, logged.Split(' ', 2)[1]);
     }
 
     [Fact]
@@ -44,14 +46,14 @@ public sealed class ApplicationTests : TemporaryFolderCase
         using (var holder = new TcpListener(IPAddress.Loopback, port))
         {
             holder.Start();
-            await using var app = await StartAsync(builder, ct);
+            await using var app = await builder.StartAsync(ct);
             await app.ResourceNotifications.WaitForResourceAsync("broker-a", KnownResourceStates.FailedToStart, ct);
             await app.ResourceNotifications.WaitForResourceAsync(Neighbour, KnownResourceStates.Running, ct);
             await app.ResourceNotifications.WaitForResourceHealthyAsync("namesrv-1", ct);
             // macOS doesn't tell which process holds a port.
             var holding = OperatingSystem.IsMacOS() ? "" : $"is held by process {Environment.ProcessId} (";
             var reason = string.Create(CultureInfo.InvariantCulture, $"port {port} (listenPort of broker-a) {holding}");
-            await LogAsync(app, cluster, "broker-a can't start: " + reason, ct);
+            await app.LogsAsync(cluster, "broker-a can't start: " + reason, ct);
 
             holder.Stop();
             var started = await app.ResourceCommands.ExecuteCommandAsync("broker-a", KnownResourceCommands.StartCommand, ct);
@@ -73,7 +75,7 @@ public sealed class ApplicationTests : TemporaryFolderCase
         builder.AddExecutable("client", TestProgram.Command, ".", TestProgram.Arguments("connect", "ROCKETMQ_PROXYENDPOINT"))
             .WithReference(cluster)
             .WaitFor(cluster);
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
 
         var end = await app.ResourceNotifications.WaitForResourceAsync(
             "client",
@@ -101,7 +103,7 @@ public sealed class ApplicationTests : TemporaryFolderCase
         await using var builder = Application("--topology", "single", "--console", "false");
         builder.AddRocketMQ("orders");
         builder.AddRocketMQ("audit");
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("orders", ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("audit", ct);
         var (orders, audit) = (await app.GetConnectionStringAsync("orders", ct), await app.GetConnectionStringAsync("audit", ct));
@@ -143,7 +145,7 @@ public sealed class ApplicationTests : TemporaryFolderCase
         var ct = Limited(Limit);
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology=single", "--port-offset=auto", "--proxy=false", "--console=true"], ct);
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
         var console = await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq-console", ct);
 
         using var http = app.CreateHttpClient("rocketmq-console");
@@ -157,30 +159,5 @@ public sealed class ApplicationTests : TemporaryFolderCase
         var builder = DistributedApplicationTestingBuilder.Create(args);
         builder.AddExecutable(Neighbour, TestProgram.Command, ".", TestProgram.Arguments("sleep"));
         return builder;
-    }
-
-    private static async Task<DistributedApplication> StartAsync(IDistributedApplicationTestingBuilder builder, CancellationToken ct)
-    {
-        var app = await builder.BuildAsync(ct);
-        await app.StartAsync(ct);
-        return app;
-    }
-
-    /// <summary>What a resource's log holds once a line begins with a text, without the times before the lines.</summary>
-    private static async Task<IReadOnlyList<string>> LogAsync(
-        DistributedApplication app,
-        IResource resource,
-        string text,
-        CancellationToken ct
-    )
-    {
-        var lines = new List<string>();
-        await foreach (var batch in app.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(resource).WithCancellation(ct))
-        {
-            lines.AddRange(batch.Select(static l => l.Content[(l.Content.IndexOf(' ', StringComparison.Ordinal) + 1)..]));
-            if (lines.Exists(l => l.StartsWith(text, StringComparison.Ordinal))) break;
-        }
-
-        return lines;
     }
 }

@@ -25,8 +25,7 @@ public sealed class AspireToolTests
 
         async Task RunAsync(params string[] args)
         {
-            var (code, output) = await Programs.RunAsync(root, settings, "dotnet", [.. aspire, .. args, "--non-interactive"]);
-            Assert.True(code == 0, output);
+            await Programs.RunAsync(root, settings, "dotnet", [.. aspire, .. args, "--non-interactive"]).SucceededAsync();
         }
     }
 }

@@ -1,5 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
@@ -12,13 +12,12 @@ public sealed class ClusterTests
     {
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--data-path", typeof(ClusterTests).Assembly.Location, "--port-offset", "auto"], Limited(Limit));
-        await using var app = await builder.BuildAsync(Limited(Limit));
-        await app.StartAsync(Limited(Limit));
+        await using var app = await builder.StartAsync(Limited(Limit));
         await app.ResourceNotifications.WaitForResourceAsync("rocketmq", KnownResourceStates.FailedToStart, Limited(Limit));
         var cluster = builder.Resources.OfType<RocketMQClusterResource>().Single();
-        var log = app.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(cluster).SelectMany(static lines => lines);
-        var report = await log.FirstAsync(static line => line.Content.Contains("can't start", StringComparison.Ordinal), Limited(Limit));
-        Assert.Contains($"{typeof(ClusterTests).Assembly.Location}: can't be used", report.Content, StringComparison.Ordinal);
+        var log = await app.LogsAsync(cluster, "can't start", Limited(Limit));
+        var report = log.First(static line => line.Contains("can't start", StringComparison.Ordinal));
+        Assert.Contains($"{typeof(ClusterTests).Assembly.Location}: can't be used", report, StringComparison.Ordinal);
         Assert.True(cluster.IsDataTemporary);
     }
 }

@@ -32,21 +32,14 @@ public sealed class ConsoleTests : TemporaryFolderCase
     [Fact]
     public async Task Publishing_says_what_it_wrote_and_ends_with_0()
     {
-        var folder = Directory.CreateTempSubdirectory("rocketaspire-test-").FullName;
-        try
-        {
-            string[] args = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--output-path", folder];
-            var (code, output, errors) = await AppHostProcess.RunAsync(args);
-            Assert.Equal((0, ""), (code, errors));
-            Assert.StartsWith($"rocketmq is written to {folder}:{Environment.NewLine}", output, StringComparison.Ordinal);
-            (code, output, errors) = await AppHostProcess.RunAsync(args);
-            Assert.Equal((0, ""), (code, errors));
-            Assert.Contains("nothing changes since the last publish", output, StringComparison.Ordinal);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        string[] args = ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--output-path", Folder.Path];
+        var (code, output, errors) = await AppHostProcess.RunAsync(args);
+        Assert.Equal((0, ""), (code, errors));
+        Assert.StartsWith($"rocketmq is written to {Folder.Path}:{Environment.NewLine}", output, StringComparison.Ordinal);
+
+        (code, output, errors) = await AppHostProcess.RunAsync(args);
+        Assert.Equal((0, ""), (code, errors));
+        Assert.Contains("nothing changes since the last publish", output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,8 +106,7 @@ public sealed class ConsoleTests : TemporaryFolderCase
     [Fact]
     public async Task A_node_that_cannot_start_ends_it_with_the_nodes_name_and_the_cause()
     {
-        Directory.CreateDirectory(Path.Combine(Folder.Path, "broker-a"));
-        await File.WriteAllTextAsync(Path.Combine(Folder.Path, "broker-a", "store"), "not a folder", TestContext.Current.CancellationToken);
+        Folder.Write("broker-a/store", "not a folder");
         var (code, output, _) = await AppHostProcess.RunAsync("--topology", "single", "--port-offset", "auto", "--data-path", Folder.Path);
         Assert.Equal(1, code);
         Assert.Contains("broker-a failed: Exited (code 1) before the cluster was ready: broker: ", output, StringComparison.Ordinal);

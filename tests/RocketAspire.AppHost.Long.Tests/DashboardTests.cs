@@ -1,17 +1,12 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
-public sealed class DashboardTests : IDisposable
+public sealed class DashboardTests
 {
-    private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
-        TestContext.Current.CancellationToken
-    );
-
-    public DashboardTests() => _limit.CancelAfter(TimeSpan.FromMinutes(2));
-
-    public void Dispose() => _limit.Dispose();
+    private readonly CancellationToken _limit = Limited(TimeSpan.FromMinutes(2));
 
     [Fact]
     public async Task A_broker_shows_its_role_and_whether_it_was_isolated_paused_or_killed()
@@ -19,8 +14,7 @@ public sealed class DashboardTests : IDisposable
         await using var builder = DistributedApplicationTestingBuilder.Create(
             "--port-offset", "auto", "--console", "false", "--proxy", "false");
         builder.AddRocketMQ("rocketmq").WithNameServers(1).WithMasterSlave(1, 1, Replication.Async);
-        await using var app = await builder.BuildAsync(_limit.Token);
-        await app.StartAsync(_limit.Token);
+        await using var app = await builder.StartAsync(_limit);
         await HealthyAsync();
         await ShownAsync(KnownResourceStates.Running, null);
 
@@ -28,7 +22,7 @@ public sealed class DashboardTests : IDisposable
         await RunAsync("isolate", new InteractionInput { Name = "from", InputType = InputType.Text, Value = "broker-a-s" });
         Assert.True(app.ResourceNotifications.TryGetCurrentState("rocketmq", out var cluster));
         Assert.Equal(HealthStatus.Degraded, cluster.Snapshot.HealthStatus);
-        Assert.Equal("broker-a", (await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", _limit.Token)).Name);
+        Assert.Equal("broker-a", (await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", _limit)).Name);
         await RunAsync("heal");
 
         await RunAsync("isolate");
@@ -42,7 +36,7 @@ public sealed class DashboardTests : IDisposable
             "rocketmq",
             static e => e.Snapshot.HealthReports.Any(static r =>
                 r.Description?.Contains("broker-a: paused", StringComparison.Ordinal) is true),
-            _limit.Token
+            _limit
         );
         await RunAsync("resume");
         await HealthyAsync();
@@ -54,12 +48,12 @@ public sealed class DashboardTests : IDisposable
         await ShownAsync(KnownResourceStates.Running, null);
 
         Task HealthyAsync() => Task.WhenAll(
-            ((string[])["broker-a", "rocketmq"]).Select(name => app.ResourceNotifications.WaitForResourceHealthyAsync(name, _limit.Token))
+            ((string[])["broker-a", "rocketmq"]).Select(name => app.ResourceNotifications.WaitForResourceHealthyAsync(name, _limit))
         );
 
         async Task RunAsync(string command, params InteractionInput[] arguments)
         {
-            var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, new(arguments), _limit.Token);
+            var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, new(arguments), _limit);
             Assert.True(result.Success, result.Message);
         }
 
@@ -67,7 +61,7 @@ public sealed class DashboardTests : IDisposable
             "broker-a",
             e => e.Snapshot.State?.Text == state && Property(e, "rocketmq.fault") == fault
                 && Property(e, "rocketmq.role") == "ASYNC_MASTER",
-            _limit.Token
+            _limit
         );
     }
 

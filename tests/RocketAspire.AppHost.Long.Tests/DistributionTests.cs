@@ -102,10 +102,7 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
         var (cluster, distribution) = await _shared.HealthyAsync();
         var ends = distribution.EndedInOrder.Count;
         distribution.EndSeconds = 2;
-        Signals.Send(
-            Convert.ToInt32(cluster.Snapshot(Broker).Properties.Single(static p => p.Name == "executable.pid").Value),
-            Signals.Kill
-        );
+        Signals.Send(LauncherOf(cluster), Signals.Kill);
         await Eventually.TrueAsync("the broker to be shown as ended", () =>
             cluster.Snapshot(Broker) is { State.Text: "Exited", ExitCode: 137 }
         );
@@ -121,18 +118,16 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
         var (cluster, distribution) = await _shared.HealthyAsync();
         var rocketmq = cluster.App.GetRocketMQ();
         distribution.EndSeconds = 2;
-        var launcher = ProcessId();
+        var launcher = LauncherOf(cluster);
         Signals.Send(launcher, Signals.Kill);
         await Eventually.TrueAsync("the launcher to be gone", () => Signals.ParentOf(launcher) == 0);
 
         await rocketmq.GetNode(Broker).StartAsync(cluster.Ct);
 
         distribution.EndSeconds = 0;
-        Assert.NotEqual(launcher, ProcessId());
+        Assert.NotEqual(launcher, LauncherOf(cluster));
         await rocketmq.WaitUntilHealthyAsync(cluster.Ct);
         Assert.Equal("Healthy", cluster.Snapshot(Broker).HealthStatus.ToString());
-
-        int ProcessId() => Convert.ToInt32(cluster.Snapshot(Broker).Properties.Single(static p => p.Name == "executable.pid").Value);
     }
 
     [Fact]
@@ -168,6 +163,9 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
 
     private static Task NoneLeftAsync(string path) =>
         Eventually.TrueAsync($"no process to be left that knows {path}", () => Signals.ProcessesWith(path).Count == 0);
+
+    private static int LauncherOf(FailoverCluster cluster) =>
+        Convert.ToInt32(cluster.Snapshot(Broker).Properties.Single(static p => p.Name == "executable.pid").Value);
 
     /// <summary>The third field of <c>/proc/N/stat</c>.</summary>
     private static char StateOf(int processId)

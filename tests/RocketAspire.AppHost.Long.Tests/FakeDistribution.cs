@@ -42,7 +42,7 @@ internal sealed class FakeDistribution : IDisposable
             echo "The $kind boot success"
             echo "2026-01-31 12:00:00 INFO main - $kind of $file" >> $home/logs/rocketmqlogs/$kind.log
             exec >> $home/logs/rocketmqlogs/$kind.log 2>&1
-            {{Server()}} $kind -c $file &
+            {{Checkout.Program("src/RocketAspire.Server")}} $kind -c $file &
             trap 'sleep $(cat {{SecondsFile}}); wait; echo $file >> {{EndsFile}}; exit 143' TERM
             wait $!
             """);
@@ -80,24 +80,6 @@ internal sealed class FakeDistribution : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static string Server()
-    {
-        // <tests>/bin/<configuration>/<framework>/ has the same tail as the server's own folder.
-        var here = new DirectoryInfo(AppContext.BaseDirectory);
-        var repository = Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Projects.RocketAspire_AppHost.ProjectPath))!;
-        var path = Path.Combine(repository, "src", "RocketAspire.Server", "bin", here.Parent!.Name, here.Name, "RocketAspire.Server");
-        return File.Exists(path)
-            ? path
-            : throw new FileNotFoundException(
-                string.Create(CultureInfo.InvariantCulture, $"RocketAspire.Server isn't built: there is no {path}")
-            );
-    }
-
-    private void Write(string name, string text)
-    {
-        var path = _folder[name];
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text.Length > 0 ? "#!/bin/sh\n" + text.ReplaceLineEndings("\n") + "\n" : "");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, (UnixFileMode)0b111_101_101);
-    }
+    private void Write(string name, string text) =>
+        _folder.WriteProgram(name, text.Length > 0 ? "#!/bin/sh\n" + text.ReplaceLineEndings("\n") + "\n" : "");
 }

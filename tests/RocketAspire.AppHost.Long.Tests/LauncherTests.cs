@@ -65,9 +65,9 @@ public sealed class LauncherTests : TemporaryFolderCase
         // The launcher and Apache's scripts call sh.
         var sh = Path.Combine(Folder.Path, "sh");
         File.CreateSymbolicLink(sh, program);
-        Launcher.Write(Folder.Path);
+        NodeScripts.WriteLauncher(Folder.Path);
         File.WriteAllText(Folder["node"], node);
-        var start = new ProcessStartInfo(sh, [Launcher.PathIn(Folder.Path), $"{seconds}", Folder["home"], Folder["node"]]);
+        var start = new ProcessStartInfo(sh, [NodeScripts.LauncherIn(Folder.Path), $"{seconds}", Folder["home"], Folder["node"]]);
         start.Environment["PATH"] = Folder.Path + Path.PathSeparator + Environment.GetEnvironmentVariable("PATH");
         return new(start);
     }

@@ -11,8 +11,7 @@ public sealed class OnDemandBuildTests
     {
         Assert.SkipUnless(HasSdk(), "no SDK is installed");
         using var checkout = new TemporaryFolder();
-        Directory.CreateDirectory(checkout["src/Web"]);
-        File.WriteAllText(checkout["src/Web/Web.csproj"], "");
+        checkout.Write("src/Web/Web.csproj");
         var project = new OnDemandProject(checkout["src/Web/Web.csproj"], "Debug", checkout.Path);
 
         Assert.Contains("MSB4025", await project.BuildAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);

@@ -1,7 +1,7 @@
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
@@ -21,7 +21,7 @@ public sealed class ProtectedClusterTests : TemporaryFolderCase
         var ct = Limited(Limit);
         WriteAccounts(Tools);
         await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", Folder.Path));
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
     }
 
@@ -31,19 +31,11 @@ public sealed class ProtectedClusterTests : TemporaryFolderCase
         var ct = Limited(Limit);
         WriteAccounts(Tools with { SecretKey = "another secret" });
         await using var builder = await ClusterAsync(ct, ("aclEnable", "true"), ("rocketmqHome", Folder.Path));
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
         await ReportedAsync(app, $"Check signature failed for accessKey=the-tools (the AppHost asks with the account in {ToolsFile})", ct);
         // The slave signs with the same account, and its log says what its master answers.
-        await foreach (
-            var lines in app
-                .Services.GetRequiredService<ResourceLoggerService>()
-                .WatchAsync(Cluster(builder).Nodes.Single(static n => n.Name == "broker-a-s"))
-                .WithCancellation(ct)
-        )
-        {
-            if (lines.Any(static line => line.Content.Contains("Check signature failed for accessKey=the-tools", StringComparison.Ordinal)))
-                break;
-        }
+        var slave = Cluster(builder).Nodes.Single(static n => n.Name == "broker-a-s");
+        await app.LogsAsync(slave, "Check signature failed for accessKey=the-tools", ct);
     }
 
     [Fact]
@@ -51,7 +43,7 @@ public sealed class ProtectedClusterTests : TemporaryFolderCase
     {
         var ct = Limited(Limit);
         await using var builder = await ClusterAsync(ct, (TlsMode, "enforcing"));
-        await using var app = await StartAsync(builder, ct);
+        await using var app = await builder.StartAsync(ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
     }
 
@@ -77,13 +69,6 @@ public sealed class ProtectedClusterTests : TemporaryFolderCase
         var cluster = builder.CreateResourceBuilder(Cluster(builder));
         foreach (var (key, value) in settings) cluster.WithBrokerSetting(key, value);
         return builder;
-    }
-
-    private static async Task<DistributedApplication> StartAsync(IDistributedApplicationTestingBuilder builder, CancellationToken ct)
-    {
-        var app = await builder.BuildAsync(ct);
-        await app.StartAsync(ct);
-        return app;
     }
 
     private static RocketMQClusterResource Cluster(IDistributedApplicationTestingBuilder builder) =>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests;
 
@@ -11,20 +12,18 @@ public sealed class ProxyTests
     [Fact]
     public async Task A_remoting_port_that_is_taken_moves_and_its_routes_name_the_new_port()
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromMinutes(2));
+        var limit = Limited(TimeSpan.FromMinutes(2));
         using var holder = new TcpListener(IPAddress.Loopback, 0);
         holder.Start();
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology", "single", "--port-offset", "auto", "--console", "false"],
-            limit.Token
+            limit
         );
         var cluster = builder.Resources.OfType<RocketMQClusterResource>().Single();
         builder.CreateResourceBuilder(cluster).WithProxyRemoting(((IPEndPoint)holder.LocalEndpoint).Port);
-        await using var app = await builder.BuildAsync(limit.Token);
-        await app.StartAsync(limit.Token);
-        await app.ResourceNotifications.WaitForResourceAsync("rocketmq-proxy", KnownResourceStates.Running, limit.Token);
-        var address = (await cluster.GetConnectionProperty("ProxyRemotingEndpoint").GetValueAsync(limit.Token))!;
+        await using var app = await builder.StartAsync(limit);
+        await app.ResourceNotifications.WaitForResourceAsync("rocketmq-proxy", KnownResourceStates.Running, limit);
+        var address = (await cluster.GetConnectionProperty("ProxyRemotingEndpoint").GetValueAsync(limit))!;
         Assert.NotEqual(holder.LocalEndpoint.ToString(), address);
 
         await using var connection = RocketMQConnection.Create(address);
@@ -33,7 +32,7 @@ public sealed class ProxyTests
         {
             try
             {
-                master = (await new RouteCache(connection).GetAsync("TBW102", limit.Token))?.BrokerDatas[0].MasterAddress;
+                master = (await new RouteCache(connection).GetAsync("TBW102", limit))?.BrokerDatas[0].MasterAddress;
                 return true;
             }
             catch (RocketMQNameServersUnavailableException)

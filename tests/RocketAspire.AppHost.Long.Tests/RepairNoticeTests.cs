@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 
@@ -37,8 +36,7 @@ public sealed class RepairNoticeTests
         distribution.BecomeRepairable(compiles: true);
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             [.. distribution.Arguments, "--name-servers", "1", "--console", "false", "--port-offset", "auto"], token);
-        await using var app = await builder.BuildAsync(token);
-        await app.StartAsync(token);
+        await using var app = await builder.StartAsync(token);
         await SaysAsync(Claim);
 
         distribution.BecomeRepairable(compiles: false);
@@ -46,11 +44,7 @@ public sealed class RepairNoticeTests
 
         await SaysAsync("broker-a didn't confirm the offsets repair");
 
-        async Task SaysAsync(string text)
-        {
-            var lines = app.Services.GetRequiredService<ResourceLoggerService>().WatchAsync("rocketmq").SelectMany(static batch => batch);
-            var found = lines.FirstAsync(line => line.Content.Contains(text, StringComparison.Ordinal), token);
-            await found.AsTask().WaitAsync(TimeSpan.FromMinutes(2), token);
-        }
+        Task SaysAsync(string text) =>
+            app.LogsAsync(builder.Resources.Single(static one => one.Name == "rocketmq"), text, Limited(TimeSpan.FromMinutes(2)));
     }
 }

@@ -86,6 +86,4 @@ public sealed class SampleTests
             throw new TimeoutException($"{e.Message}; the last summary was {summary}", e);
         }
     }
-
-    private static long Number(JsonElement stats, string name) => stats.GetProperty(name).GetInt64();
 }

@@ -13,18 +13,16 @@ public sealed class TelemetryTests
     [Fact]
     public async Task Each_node_sends_logs_and_metrics_under_its_resources_name_and_brokers_send_traces()
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(Limit);
+        var limit = Limited(Limit);
         using var receiver = new OtlpReceiver();
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology", "single", "--telemetry", "true", "--console", "false", "--port-offset", "auto"],
-            limit.Token
+            limit
         );
         builder.Configuration["ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL"] = null;
         builder.Configuration["ASPIRE_DASHBOARD_OTLP_HTTP_ENDPOINT_URL"] = receiver.Address;
-        await using var app = await builder.BuildAsync(limit.Token);
-        await app.StartAsync(limit.Token);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", limit.Token);
+        await using var app = await builder.StartAsync(limit);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", limit);
         // Each node writes these lines before it loads its telemetry.
         foreach (var (service, line) in LinesOfStart)
         {
@@ -32,7 +30,7 @@ public sealed class TelemetryTests
             await Eventually.TrueAsync($"metrics of {service}", () => receiver.Has(service, "metrics", "dotnet.process.cpu.time"));
         }
 
-        await RoundTrip.SendToEachMasterAsync((await app.GetConnectionStringAsync("rocketmq", limit.Token))!, "hello", limit.Token);
+        await RoundTrip.SendToEachMasterAsync((await app.GetConnectionStringAsync("rocketmq", limit))!, "hello", limit);
         await Eventually.TrueAsync("metrics of the broker", () => receiver.Has("broker-a", "metrics", "rocketmq_messages_in_total"));
         await Eventually.TrueAsync("a span of the broker", () => receiver.Has("broker-a", "traces", $"store {RoundTrip.Topic}"));
     }

@@ -26,8 +26,7 @@ public sealed class ControlledGroupTests
         );
 
         var next = group.Nodes.First(node => node != first);
-        var elected = await ElectAsync(group, IdOf(next));
-        Assert.Equal((ResponseCode.Success, null), (elected.Code, elected.Remark));
+        var elected = await ElectAsync(group, IdOf(next)).SucceedsAsync();
         Assert.Equal(next.Address, elected.ExtFields["masterAddress"]);
         Assert.True(elected.ExtFields.GetInt32("masterEpoch", 0) > before.MasterEpoch);
         Assert.Same(next, await group.LedAsync(before.MasterEpoch!.Value));
@@ -55,8 +54,8 @@ public sealed class ControlledGroupTests
         async Task<(int Code, string? Remark)> CleanAsync(GroupNode node)
         {
             var fields = new ExtFields { { "brokerName", Name }, { "brokerControllerIdsToClean", IdOf(node) } };
-            var answer = await group.InvokeAsync(group.Controller, RemotingCommand.CreateRequest(RequestCode.CleanBrokerData, fields));
-            return (answer.Code, answer.Remark);
+            var request = RemotingCommand.CreateRequest(RequestCode.CleanBrokerData, fields);
+            return await group.InvokeAsync(group.Controller, request).OutcomeAsync();
         }
 
         // Without a majority there is no master, and nobody knows which copy has what was acknowledged.
@@ -77,7 +76,7 @@ public sealed class ControlledGroupTests
         var term = leader.Broker!.RaftStatus!.Term;
         foreach (var node in group.Nodes)
         {
-            var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.GetBrokerEpochCache));
+            var answer = await group.InvokeAsync(node, RequestCode.GetBrokerEpochCache);
             var epochs = BrokerEpochs.Decode(answer.Body.Span);
             Assert.Equal((Name, node == leader ? 0 : IdOf(node)), (epochs.BrokerName, epochs.BrokerId));
             Assert.Equal((term, leader.Broker.Store.MaxPhysicalOffset), (epochs.Epochs[^1].Epoch, epochs.MaxOffset));
@@ -96,8 +95,7 @@ public sealed class ControlledGroupTests
     private static async Task<GroupReplicas?> AskAsync(TestGroup group)
     {
         var question = RemotingCommand.CreateRequest(RequestCode.ControllerGetSyncStateData, body: Encoding.UTF8.GetBytes($"[\"{Name}\"]"));
-        var answer = await group.InvokeAsync(group.Controller, question);
-        Assert.Equal((ResponseCode.Success, null), (answer.Code, answer.Remark));
+        var answer = await group.InvokeAsync(group.Controller, question).SucceedsAsync();
         return BrokerReplicasInfo.Decode(answer.Body.Span).Groups.GetValueOrDefault(Name);
     }
 

@@ -24,7 +24,7 @@ public sealed class LargeTableTests
         }
 
         await using var emptied = await StartMasterAsync();
-        slave.Node.MasterSlave!.OnRegistered(emptied.Address, emptied.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(emptied);
         await Eventually.TrueAsync("the master to have all offsets again", () => HasAll(emptied));
 
         static bool HasAll(TestBroker broker) =>

@@ -32,7 +32,7 @@ public sealed class NameServerProcessTests
             {
                 var request = RemotingCommand.CreateRequest(code, null, Encoding.UTF8.GetBytes(body));
                 var answer = await client.InvokeAsync($"127.0.0.1:{port}", request, TestBroker.Long, Ct);
-                Assert.Equal((0, null), (answer.Code, answer.Remark));
+                Assert.Equal((0, null), answer.Outcome());
                 return Encoding.UTF8.GetString(answer.Body.Span);
             }
         }

@@ -161,8 +161,8 @@ public sealed class ReleaseSendTests
         var offset = Assert.Single(await broker.PulledAsync("orders")).PhysicalOffset;
         var back = new ConsumerSendMsgBackRequestHeader { Group = "workers", Offset = offset, DelayLevel = -1 };
 
-        Assert.Equal(code, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);
+        Assert.Equal(code, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back)).Code);
         back = back with { OriginTopic = "orders" };
-        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back)).Code);
     }
 }

@@ -152,7 +152,7 @@ public sealed class ReleaseTransactionTests
     }
 
     private static async Task<int> CommitAsync(TestBroker broker, EndTransactionRequestHeader end) =>
-        (await broker.InvokeAsync(RequestCode.EndTransaction, end.ToExtFields())).Code;
+        (await broker.InvokeAsync(RequestCode.EndTransaction, end)).Code;
 
     private static long Stored(TestBroker broker, params string[] topics) => topics.Sum(topic => broker.Store.QueueBounds(topic, 0).Max);
 }

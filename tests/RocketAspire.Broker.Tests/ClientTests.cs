@@ -26,12 +26,7 @@ public sealed class ClientTests : BrokerTest
         await Eventually.TrueAsync("a notice of the second's joining", () => notices.Count == 2);
         Assert.Equal(["c1", "c2"], (await ListAsync(Broker)).Order());
 
-        await Broker.InvokeAsync(
-            RequestCode.UnregisterClient,
-            new UnregisterClientRequestHeader("c2", "producers", "consumers").ToExtFields(),
-            null,
-            second
-        );
+        await Broker.InvokeAsync(RequestCode.UnregisterClient, new UnregisterClientRequestHeader("c2", "producers", "consumers"), second);
         await Eventually.TrueAsync("a notice of the second's leaving", () => notices.Count == 3);
         Assert.Equal(["c1"], await ListAsync(Broker));
         Assert.All(notices, static group => Assert.Equal("consumers", group));
@@ -42,8 +37,7 @@ public sealed class ClientTests : BrokerTest
     {
         await Broker.HeartbeatAsync(Broker.NewClient(), "same", "consumers", Orders);
         await Broker.HeartbeatAsync(Broker.NewClient(), "same", "consumers", Orders);
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerConnectionList, new ConsumerGroupRequestHeader("consumers").ToExtFields());
+        var response = await Broker.InvokeAsync(RequestCode.GetConsumerConnectionList, new ConsumerGroupRequestHeader("consumers"));
         var connections = ConsumerConnections.Decode(response.Body.Span).Connections;
         Assert.Equal(["same", "same"], connections.Select(static connection => connection.ClientId));
         Assert.Equal(2, connections.Select(static connection => connection.ClientAddr).Distinct().Count());
@@ -79,20 +73,11 @@ public sealed class ClientTests : BrokerTest
     [Fact]
     public async Task An_absent_group_has_no_clients_to_list()
     {
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerListByGroup,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
-        Assert.Equal((ResponseCode.SystemError, "no consumer for this group, consumers"), (response.Code, response.Remark));
-        response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerConnectionList,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader("consumers"));
+        Assert.Equal((ResponseCode.SystemError, "no consumer for this group, consumers"), response.Outcome());
+        response = await Broker.InvokeAsync(RequestCode.GetConsumerConnectionList, new ConsumerGroupRequestHeader("consumers"));
         Assert.Equal(ResponseCode.ConsumerNotOnline, response.Code);
-        response = await Broker.InvokeAsync(
-            RequestCode.GetProducerConnectionList,
-            new GetProducerConnectionListRequestHeader("producers").ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.GetProducerConnectionList, new GetProducerConnectionListRequestHeader("producers"));
         Assert.Equal(ResponseCode.SystemError, response.Code);
     }
 
@@ -100,10 +85,7 @@ public sealed class ClientTests : BrokerTest
     public async Task Connections_are_described_for_admin_tools()
     {
         await Broker.HeartbeatAsync(Broker.Client, "c1", "consumers", Orders);
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerConnectionList,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.GetConsumerConnectionList, new ConsumerGroupRequestHeader("consumers"));
         var consumers = ConsumerConnections.Decode(response.Body.Span);
         var connection = Assert.Single(consumers.Connections);
         Assert.Equal(("c1", "DOTNET"), (connection.ClientId, connection.Language));
@@ -112,10 +94,7 @@ public sealed class ClientTests : BrokerTest
             (Assert.Single(consumers.Subscriptions).Topic, consumers.MessageModel, consumers.ConsumeType)
         );
 
-        response = await Broker.InvokeAsync(
-            RequestCode.GetProducerConnectionList,
-            new GetProducerConnectionListRequestHeader("producers").ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.GetProducerConnectionList, new GetProducerConnectionListRequestHeader("producers"));
         Assert.Equal("c1", Assert.Single(ProducerConnections.Decode(response.Body.Span).Connections).ClientId);
     }
 
@@ -153,10 +132,7 @@ public sealed class ClientTests : BrokerTest
 
     private static async Task<IReadOnlyCollection<string>> ListAsync(TestBroker broker)
     {
-        var response = await broker.InvokeAsync(
-            RequestCode.GetConsumerListByGroup,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
+        var response = await broker.InvokeAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader("consumers"));
         return ConsumerIdList.Decode(response.Body.Span).ClientIds;
     }
 }

@@ -5,7 +5,6 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Store;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
@@ -27,13 +26,13 @@ public sealed class CombinedSendTests
         var answers = await AnswersAsync(producer.GetStream());
 
         Assert.Equal(1, device.Writes - before);
-        Assert.All(answers, static answer => Assert.Equal((ResponseCode.Success, null), (answer.Code, answer.Remark)));
+        Assert.All(answers, static answer => Assert.Equal((ResponseCode.Success, null), answer.Outcome()));
         Assert.Equal(Enumerable.Range(0, Sends), answers.Select(static answer => answer.Opaque));
         Assert.Equal(
             Enumerable.Range(0, Sends).Select(static i => (i % 2, (long)i / 2)),
             answers.Select(static answer =>
             {
-                Assert.True(RequestHeader.TryRead<SendMessageResponseHeader>(answer.ExtFields, out var header, out var problem), problem);
+                var header = answer.Header<SendMessageResponseHeader>();
                 return (header.QueueId, header.QueueOffset);
             }));
         Assert.Equal(
@@ -93,8 +92,7 @@ public sealed class CombinedSendTests
     public async Task With_SYNC_FLUSH_no_send_is_answered_before_the_disk_has_all_of_them()
     {
         var device = new GatedDevice();
-        await using var broker = await TestBroker.StartAsync(
-            static options => options with { Store = options.Store with { Flush = FlushMode.Sync } }, device: device);
+        await using var broker = await TestBroker.StartAsync(TestBroker.WithSyncFlush, device: device);
         await broker.CreateTopicAsync("orders", queues: 2);
         using var producer = await ConnectAsync(broker);
         device.Block();

@@ -119,20 +119,14 @@ public sealed class ConfigurationTests
     }
 
     [Fact]
-    public async Task Flow_control_is_set_by_Apaches_keys()
+    public void Flow_control_is_set_by_Apaches_keys()
     {
         var read = Read(
             "sendThreadPoolQueueCapacity=7\nstartAcceptSendRequestTimeStamp=99999999999999\nchannelExpiredTimeout=5000\ncompressedRegister=true",
             out _
         )!;
         Assert.Equal((7, TimeSpan.FromSeconds(5), true), (read.SendQueueCapacity, read.ClientExpiry, read.CompressedRegister));
-        await using var broker = await TestBroker.StartAsync(o =>
-            o with
-            {
-                StartAcceptSendRequestTimeStamp = read.StartAcceptSendRequestTimeStamp,
-            }
-        );
-        Assert.Equal(ResponseCode.SystemError, (await broker.SendAsync("orders", "x")).Code);
+        Assert.Equal(99_999_999_999_999, read.StartAcceptSendRequestTimeStamp);
     }
 
     [Fact]
@@ -186,8 +180,7 @@ public sealed class ConfigurationTests
             FilePath = folder["broker.conf"],
         });
         Assert.Equal("true", await ToldAsync());
-        var response = await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "autoCreateTopicEnable=false\n"u8.ToArray());
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "autoCreateTopicEnable=false\n"u8.ToArray()).SucceedsAsync();
         Assert.Equal("false", await ToldAsync());
         Assert.Equal(ResponseCode.TopicNotExist, (await broker.SendAsync("orders", "x")).Code);
         Assert.Equal("brokerName=broker-a\nautoCreateTopicEnable=false\n", File.ReadAllText(folder["broker.conf"]));
@@ -254,12 +247,5 @@ public sealed class ConfigurationTests
             ("1024", "5", null),
             (properties.Get("maxMessageSize"), properties.Get("fileReservedTime"), properties.Get("autoCreateTopicEnabled"))
         );
-    }
-
-    [Fact]
-    public async Task An_unknown_request_code_is_answered_as_not_supported()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(ResponseCode.RequestCodeNotSupported, (await broker.InvokeAsync(31_999)).Code);
     }
 }

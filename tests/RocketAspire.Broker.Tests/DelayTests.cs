@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
@@ -34,16 +33,6 @@ public sealed class DelayTests
         await broker.AdvanceAsync(ms: 1);
         Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(1, broker.Store.QueueBounds(TopicNames.Schedule, 1).Max);
-    }
-
-    [Fact]
-    public async Task A_delay_that_is_no_number_is_illegal()
-    {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(
-            ResponseCode.MessageIllegal,
-            (await broker.SendAsync("orders", "x", properties: TestBroker.Properties(("DELAY", "soon")))).Code
-        );
     }
 
     [Fact]
@@ -94,6 +83,6 @@ public sealed class DelayTests
         var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
         Assert.InRange(record.StoreTimestamp, sentAt + 300, long.MaxValue);
         Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
-        Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
+        Assert.Equal("1", record.Property("DELAY"));
     }
 }

@@ -3,7 +3,6 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Store;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
@@ -18,16 +17,17 @@ public sealed class DeletedTopicTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         await broker.HeartbeatAsync(broker.Client, "c1", "consumers", new SubscriptionData { Topic = "orders", SubVersion = 1 });
-        Assert.Equal((0, null), await CommitAsync(broker, "consumers", "orders", 1000));
-        await DeleteAsync(broker, "orders");
+        await broker.CommitAsync("consumers", "orders", 0, 1000).SucceedsAsync();
+        await broker.DeleteTopicAsync("orders").SucceedsAsync();
 
-        Assert.Equal((ResponseCode.TopicNotExist, "Topic orders not exist!"), await CommitAsync(broker, "consumers", "orders", 1000));
+        var refused = await broker.CommitAsync("consumers", "orders", 0, 1000);
+        Assert.Equal((ResponseCode.TopicNotExist, "Topic orders not exist!"), refused.Outcome());
 
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "new");
         var offset = await broker.InvokeAsync(
             RequestCode.QueryConsumerOffset,
-            new QueryConsumerOffsetRequestHeader("consumers", "orders", 0).ToExtFields()
+            new QueryConsumerOffsetRequestHeader("consumers", "orders", 0)
         );
         Assert.Equal("0", offset.ExtFields["offset"]);
     }
@@ -37,18 +37,18 @@ public sealed class DeletedTopicTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "old");
-        await DeleteAsync(broker, "orders");
+        await broker.DeleteTopicAsync("orders").SucceedsAsync();
         await broker.SentAsync("orders", "new");
         await broker.PulledAsync("orders");
         var pull = TestBroker.PullHeader("orders") with { QueueOffset = 40, CommitOffset = 40 };
 
-        var (code, _) = await CommitAsync(broker, pull.ConsumerGroup, "orders", 40);
+        var (code, _) = await broker.CommitAsync(pull.ConsumerGroup, "orders", 0, 40).OutcomeAsync();
         var moved = await broker.PullAsync(pull with { SysFlag = pull.SysFlag | PullSysFlag.CommitOffset });
 
         Assert.Equal(ResponseCode.SystemError, code);
         Assert.Equal((ResponseCode.PullOffsetMoved, "0"), (moved.Code, moved.ExtFields["nextBeginOffset"]));
         Assert.Equal(-1, broker.OffsetOf("orders", group: pull.ConsumerGroup));
-        Assert.Equal((0, null), await CommitAsync(broker, pull.ConsumerGroup, "orders", 1));
+        await broker.CommitAsync(pull.ConsumerGroup, "orders", 0, 1).SucceedsAsync();
     }
 
     [Fact]
@@ -57,15 +57,12 @@ public sealed class DeletedTopicTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         await broker.CreateGroupAsync("consumers");
-        Assert.Equal((0, null), await CommitAsync(broker, "consumers", "orders", 7));
-        await broker.InvokeAsync(
-            RequestCode.DeleteSubscriptiongroup,
-            new DeleteSubscriptionGroupRequestHeader("consumers", true).ToExtFields()
-        );
+        await broker.CommitAsync("consumers", "orders", 0, 7).SucceedsAsync();
+        await broker.DeleteGroupAsync("consumers");
 
         Assert.Equal(
             (ResponseCode.SubscriptionGroupNotExist, "Group consumers not exist!"),
-            await CommitAsync(broker, "consumers", "orders", 7)
+            await broker.CommitAsync("consumers", "orders", 0, 7).OutcomeAsync()
         );
 
         Assert.Equal(-1, broker.OffsetOf("orders", group: "consumers"));
@@ -78,7 +75,7 @@ public sealed class DeletedTopicTests
         var group = new string('g', TopicNames.MaxGroupLength);
         await broker.HeartbeatAsync(broker.Client, "c1", group, new SubscriptionData { Topic = "orders", SubVersion = 1 });
 
-        Assert.Equal((0, null), await CommitAsync(broker, group, TopicNames.Retry(group), 5));
+        await broker.CommitAsync(group, TopicNames.Retry(group), 0, 5).SucceedsAsync();
 
         Assert.Equal(5, broker.OffsetOf(TopicNames.Retry(group), group: group));
     }
@@ -92,8 +89,8 @@ public sealed class DeletedTopicTests
         var group = new string('g', length);
         await broker.HeartbeatAsync(broker.Client, "c1", group, new SubscriptionData { Topic = "orders", SubVersion = 1 });
 
-        await DeleteAsync(broker, TopicNames.Retry(group));
-        await DeleteAsync(broker, TopicNames.Dlq(group));
+        await broker.DeleteTopicAsync(TopicNames.Retry(group)).SucceedsAsync();
+        await broker.DeleteTopicAsync(TopicNames.Dlq(group)).SucceedsAsync();
 
         Assert.Null(broker.Node.Tables.Topics.Find(TopicNames.Retry(group)));
     }
@@ -110,7 +107,7 @@ public sealed class DeletedTopicTests
         await broker.PassInvisibleTimeAsync();
         Assert.Single(await broker.PulledAsync(retry));
 
-        await DeleteAsync(broker, "orders");
+        await broker.DeleteTopicAsync("orders").SucceedsAsync();
 
         Assert.Null(broker.Node.Tables.Topics.Find(retry));
         Assert.DoesNotContain(broker.Store.Queues, queue => queue.Topic == retry);
@@ -123,11 +120,10 @@ public sealed class DeletedTopicTests
     public async Task No_request_creates_a_topic_again_before_its_old_queues_are_gone()
     {
         var device = new GatedDevice();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } }, device: device);
+        await using var broker = await TestBroker.StartAsync(TestBroker.WithSyncFlush, device: device);
         await broker.SentAsync("orders", "old");
         device.Block();
-        var deleting = DeleteAsync(broker, "orders");
+        var deleting = broker.DeleteTopicAsync("orders").SucceedsAsync();
         await Eventually.TrueAsync("the deletion waits for the disk", () => device.Waiting > 0);
 
         var send = await broker.SendAsync(TestBroker.Header("orders"), "early"u8.ToArray(), broker.NewClient());
@@ -149,7 +145,7 @@ public sealed class DeletedTopicTests
         Task deleting;
         using (broker.Node.Tables.Topics.Uses.Begin())
         {
-            deleting = DeleteAsync(broker, "orders");
+            deleting = broker.DeleteTopicAsync("orders").SucceedsAsync();
             await Eventually.TrueAsync("the topic is out of the table", () => broker.Node.Tables.Topics.Find("orders") is null);
             await broker.SentAsync("other", "takes as long as a deletion");
             Assert.False(deleting.IsCompleted);
@@ -158,20 +154,5 @@ public sealed class DeletedTopicTests
 
         await deleting;
         Assert.Equal(-1, broker.OffsetOf("orders"));
-    }
-
-    private static async Task DeleteAsync(TestBroker broker, string topic)
-    {
-        var response = await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields());
-        Assert.Equal((0, null), (response.Code, response.Remark));
-    }
-
-    private static async Task<(int, string?)> CommitAsync(TestBroker broker, string group, string topic, long offset)
-    {
-        var response = await broker.InvokeAsync(
-            RequestCode.UpdateConsumerOffset,
-            new UpdateConsumerOffsetRequestHeader(group, topic, 0, offset).ToExtFields()
-        );
-        return (response.Code, response.Remark);
     }
 }

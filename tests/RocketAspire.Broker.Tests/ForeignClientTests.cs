@@ -14,13 +14,8 @@ public sealed class ForeignClientTests : BrokerTest
     {
         await Broker.HeartbeatAsync(Broker.Client, "c1", "consumers", new SubscriptionData { Topic = "orders", SubVersion = 1 });
 
-        var response = await Broker.InvokeAsync(RequestCode.UnregisterClient, new ExtFields { { "consumerGroup", "consumers" } });
-
-        Assert.Equal((0, null), (response.Code, response.Remark));
-        var members = await Broker.InvokeAsync(
-            RequestCode.GetConsumerListByGroup,
-            new ConsumerGroupRequestHeader("consumers").ToExtFields()
-        );
+        await Broker.InvokeAsync(RequestCode.UnregisterClient, new ExtFields { { "consumerGroup", "consumers" } }).SucceedsAsync();
+        var members = await Broker.InvokeAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader("consumers"));
         Assert.Equal("no consumer for this group, consumers", members.Remark);
     }
 
@@ -32,9 +27,7 @@ public sealed class ForeignClientTests : BrokerTest
         foreach (var name in (string[])["producerGroup", "tranStateTableOffset", "commitLogOffset", "commitOrRollback"])
             fields.Add(name, end[name]);
 
-        var response = await Broker.InvokeAsync(RequestCode.EndTransaction, fields);
-
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        await Broker.InvokeAsync(RequestCode.EndTransaction, fields).SucceedsAsync();
         Assert.Equal("a", TestBroker.Text(Assert.Single(await Broker.PulledAsync("orders"))));
     }
 
@@ -50,9 +43,7 @@ public sealed class ForeignClientTests : BrokerTest
             { "topicFilterType", "SINGLE_TAG" },
         };
 
-        var response = await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, fields);
-
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, fields).SucceedsAsync();
         Assert.Equal(2, Broker.Node.Tables.Topics.Find("orders")!.ReadQueueNums);
     }
 
@@ -62,9 +53,7 @@ public sealed class ForeignClientTests : BrokerTest
         await Broker.CreateTopicAsync("orders");
         var fields = new ExtFields { { "topic", "orders" }, { "queueId", 0 }, { "sysFlag", 0 }, { "bornTimestamp", 1 }, { "flag", 0 } };
 
-        var response = await Broker.InvokeAsync(RequestCode.SendMessage, fields, "x"u8.ToArray());
-
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        await Broker.InvokeAsync(RequestCode.SendMessage, fields, "x"u8.ToArray()).SucceedsAsync();
         Assert.Equal("x", TestBroker.Text(Assert.Single(await Broker.PulledAsync("orders"))));
     }
 

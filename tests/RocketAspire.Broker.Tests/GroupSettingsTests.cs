@@ -8,7 +8,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class GroupSettingsTests
+public sealed class GroupSettingsTests : TemporaryFolderCase
 {
     private const string Settings = """
         {"attributes":{},"brokerId":0,"consumeBroadcastEnable":true,"consumeEnable":true,"consumeFromMinEnable":true,"consumeMessageOrderly":true,"consumeTimeoutMinute":3,
@@ -22,28 +22,26 @@ public sealed class GroupSettingsTests
     [Fact]
     public async Task Settings_of_5_x_are_given_back_as_they_came_also_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await TestBroker.StartAsync(folder: folder))
+        await using (var broker = await TestBroker.StartAsync(folder: Folder))
         {
             await PutAsync(broker, Encoding.UTF8.GetBytes(Settings));
             Assert.Equal(Canonical, await ReadAsync(broker));
         }
 
-        Assert.Contains(Canonical, LiveFile.Text(folder["store/config/subscriptionGroup.json"]), StringComparison.Ordinal);
-        await using var again = await TestBroker.StartAsync(folder: folder);
+        Assert.Contains(Canonical, LiveFile.Text(Folder["store/config/subscriptionGroup.json"]), StringComparison.Ordinal);
+        await using var again = await TestBroker.StartAsync(folder: Folder);
         Assert.Equal(Canonical, await ReadAsync(again));
     }
 
     [Fact]
     public async Task Attributes_of_a_group_stay_and_none_can_be_added()
     {
-        using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(folder["store/config"]);
+        Directory.CreateDirectory(Folder["store/config"]);
         File.WriteAllText(
-            folder["store/config/subscriptionGroup.json"],
+            Folder["store/config/subscriptionGroup.json"],
             """{"subscriptionGroupTable":{"consumers":{"attributes":{"later":"x"},"groupName":"consumers"}}}"""
         );
-        await using var broker = await TestBroker.StartAsync(folder: folder);
+        await using var broker = await TestBroker.StartAsync(folder: Folder);
         await PutAsync(broker, new SubscriptionGroupConfig { GroupName = "consumers", RetryMaxTimes = 3 }.Encode());
         Assert.StartsWith("""{"attributes":{"later":"x"},""", await ReadAsync(broker), StringComparison.Ordinal);
         foreach (
@@ -57,7 +55,7 @@ public sealed class GroupSettingsTests
         {
             var config = new SubscriptionGroupConfig { GroupName = group, Attributes = new() { [key] = "v" } };
             var response = await broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, config.Encode());
-            Assert.Equal((ResponseCode.SystemError, remark), (response.Code, response.Remark));
+            Assert.Equal((ResponseCode.SystemError, remark), response.Outcome());
         }
 
         Assert.Null(broker.Node.Tables.Groups.Peek("new"));
@@ -72,8 +70,8 @@ public sealed class GroupSettingsTests
             await PutAsync(broker, new SubscriptionGroupConfig { GroupName = group, ConsumeEnable = false }.Encode());
         var pull = await broker.PullAsync(TestBroker.PullHeader("orders"));
         var pop = await broker.PopAsync(PopClient.PopHeader("orders"));
-        Assert.Equal((ResponseCode.NoPermission, "subscription group no permission, consumers"), (pull.Code, pull.Remark));
-        Assert.Equal((ResponseCode.NoPermission, "subscription group no permission, poppers"), (pop.Code, pop.Remark));
+        Assert.Equal((ResponseCode.NoPermission, "subscription group no permission, consumers"), pull.Outcome());
+        Assert.Equal((ResponseCode.NoPermission, "subscription group no permission, poppers"), pop.Outcome());
 
         foreach (var group in new[] { "consumers", PopClient.Group })
             await PutAsync(broker, new SubscriptionGroupConfig { GroupName = group }.Encode());
@@ -116,18 +114,15 @@ public sealed class GroupSettingsTests
         await broker.SentAsync("orders", "hopeless");
         var record = Assert.Single(await broker.PulledAsync("orders"));
         var back = new ConsumerSendMsgBackRequestHeader { Offset = record.PhysicalOffset, Group = "consumers" };
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back)).Code);
         Assert.Equal("hopeless", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
     }
 
-    private static async Task PutAsync(TestBroker broker, byte[] settings)
-    {
-        var response = await broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, settings);
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-    }
+    private static Task PutAsync(TestBroker broker, byte[] settings) =>
+        broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, settings).SucceedsAsync();
 
     private static async Task<string> ReadAsync(TestBroker broker) =>
         Encoding.UTF8.GetString(
-            (await broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields())).Body.Span
+            (await broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers"))).Body.Span
         );
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Popping;
@@ -24,7 +23,7 @@ public sealed class LargePropertiesTests
         var again = await broker.PoppedAsync(PopClient.PopHeader("orders"));
 
         Assert.Equal(["large", "small"], again.Select(static message => message.Text));
-        Assert.Equal((length, 1), (Property(again[0].Record, "trace")?.Length, again[0].Record.ReconsumeTimes));
+        Assert.Equal((length, 1), (again[0].Record.Property("trace")?.Length, again[0].Record.ReconsumeTimes));
         Assert.All(again, static message => Assert.Equal(1, message.Receipt.Retry));
     }
 
@@ -41,7 +40,7 @@ public sealed class LargePropertiesTests
         await broker.AdvanceAsync(ms: 1000);
 
         var record = Assert.Single(await broker.ArrivedAsync(to, 1));
-        Assert.Equal((length, "DefaultCluster"), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
+        Assert.Equal((length, "DefaultCluster"), (record.Property("trace")?.Length, record.Property(MessageProperties.Cluster)));
     }
 
     [Theory]
@@ -57,7 +56,7 @@ public sealed class LargePropertiesTests
         await broker.AdvanceAsync(ms: 1000);
 
         var record = Assert.Single(await broker.ArrivedAsync(to, 1));
-        Assert.Equal(("orders", "red", null), (Property(record, "RETRY_TOPIC"), Property(record, "colour"), Property(record, "trace")));
+        Assert.Equal(("orders", "red", null), (record.Property("RETRY_TOPIC"), record.Property("colour"), record.Property("trace")));
     }
 
     [Fact]
@@ -91,7 +90,7 @@ public sealed class LargePropertiesTests
 
         var record = Assert.Single(await client.PoppedAsync()).Record;
 
-        Assert.Equal((length, "DefaultCluster"), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
+        Assert.Equal((length, "DefaultCluster"), (record.Property("trace")?.Length, record.Property(MessageProperties.Cluster)));
     }
 
     [Fact]
@@ -107,7 +106,7 @@ public sealed class LargePropertiesTests
 
         Assert.Equal(["large", "small"], messages.Select(static message => message.Text).Order(StringComparer.Ordinal));
         var large = messages.Single(static message => message.Text == "large");
-        Assert.Equal(("anna", "red", null), (large.LiteTopic, Property(large.Record, "colour"), Property(large.Record, "trace")));
+        Assert.Equal(("anna", "red", null), (large.LiteTopic, large.Record.Property("colour"), large.Record.Property("trace")));
         await client.AckedAsync(large);
     }
 
@@ -119,7 +118,7 @@ public sealed class LargePropertiesTests
 
         var record = await CommittedByCheckAsync(broker);
 
-        Assert.Equal((length, "DefaultCluster"), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
+        Assert.Equal((length, "DefaultCluster"), (record.Property("trace")?.Length, record.Property(MessageProperties.Cluster)));
     }
 
     [Fact]
@@ -138,10 +137,8 @@ public sealed class LargePropertiesTests
         await using var broker = await TestBroker.StartAsync(folder: folder);
         var record = await CommittedByCheckAsync(broker);
 
-        Assert.Equal((length, null), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
+        Assert.Equal((length, null), (record.Property("trace")?.Length, record.Property(MessageProperties.Cluster)));
     }
-
-    private static string? Property(MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
 
     /// <summary>Returns the length of the longest property that the broker accepts.</summary>
     private static async Task<int> SendLargestAsync(TestBroker broker, string topic, params (string, string)[] more)
@@ -166,24 +163,14 @@ public sealed class LargePropertiesTests
     private static int Store(TestBroker broker, string topic, params (string, string)[] more)
     {
         var start = TestBroker.Properties(more) + "trace\u0001";
-        var host = new IPEndPoint(IPAddress.Loopback, 1);
-        var record = new MessageRecord
-        {
-            Topic = topic,
-            BornTimestamp = broker.NowMs,
-            BornHost = host,
-            StoreHost = host,
-            Body = "large"u8.ToArray(),
-            Properties = Encoding.UTF8.GetBytes(start.PadRight(MessageRecordCodec.MaxPropertiesBytes, 'x')),
-        };
-        Assert.True(broker.Node.Store.Append(record).IsOk);
+        var properties = Encoding.UTF8.GetBytes(start.PadRight(MessageRecordCodec.MaxPropertiesBytes, 'x'));
+        Assert.True(broker.Node.Store.Append(TestBroker.Message(topic, "large"u8.ToArray(), properties, broker.NowMs)).IsOk);
         return MessageRecordCodec.MaxPropertiesBytes - start.Length;
     }
 
     private static async Task<MessageRecord> CommittedByCheckAsync(TestBroker broker)
     {
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = MessageSysFlag.TransactionCommit;
+        await TestProducer.ConnectAsync(broker, answer: MessageSysFlag.TransactionCommit);
         await broker.CheckTransactionsAsync();
         return (await broker.ArrivedAsync("orders", 1))[0];
     }

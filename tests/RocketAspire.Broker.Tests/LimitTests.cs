@@ -25,7 +25,7 @@ public sealed class LimitTests
         AssertRefused(ResponseCode.TopicNotExist, "maxTopicNum", await broker.SendAsync("three", "refused"));
         await broker.CreateTopicAsync("one", queues: 8);
 
-        await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("one").ToExtFields());
+        await broker.DeleteTopicAsync("one");
         var both = """{"topicConfigList":[{"topicName":"three"},{"topicName":"four"}]}"""u8.ToArray();
         AssertRefused(ResponseCode.SystemError, "maxTopicNum", await broker.InvokeAsync(RequestCode.UpdateAndCreateTopicList, null, both));
         Assert.Null(broker.Node.Tables.Topics.Find("three"));
@@ -48,20 +48,20 @@ public sealed class LimitTests
         const int Code = ResponseCode.SubscriptionGroupNotExist;
         await using var broker = await StartAsync(new() { MaxSubscriptionGroupNum = 1 });
         await broker.SentAsync("Orders", "one");
-        Assert.Equal(ResponseCode.Success, (await CreateGroupAsync(broker, "first")).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.PutGroupAsync(new() { GroupName = "first" })).Code);
 
-        AssertRefused(ResponseCode.SystemError, Setting, await CreateGroupAsync(broker, "consumers"));
+        AssertRefused(ResponseCode.SystemError, Setting, await broker.PutGroupAsync(new() { GroupName = "consumers" }));
         AssertRefused(Code, Setting, await broker.PullAsync(TestBroker.PullHeader("Orders")));
         var pop = new PopMessageRequestHeader { ConsumerGroup = "consumers", Topic = "Orders", MaxMsgNums = 1, InvisibleTime = 60_000 };
-        AssertRefused(Code, Setting, await broker.InvokeAsync(RequestCode.PopMessage, pop.ToExtFields()));
+        AssertRefused(Code, Setting, await broker.InvokeAsync(RequestCode.PopMessage, pop));
         var offset = new UpdateConsumerOffsetRequestHeader("consumers", "Orders", 0, 1);
-        AssertRefused(Code, Setting, await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, offset.ToExtFields()));
+        AssertRefused(Code, Setting, await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, offset));
         ConsumerData[] both = [new() { GroupName = "consumers" }, new() { GroupName = "first" }];
         var heartbeat = new HeartbeatData { ClientId = "c", Consumers = both };
         AssertRefused(Code, Setting, await broker.InvokeAsync(RequestCode.HeartBeat, null, heartbeat.Encode()));
         Assert.Equal(["c"], broker.Node.Consumers.ClientIds("first"));
         Assert.Empty(broker.Node.Consumers.ClientIds("consumers"));
-        Assert.Equal(ResponseCode.Success, (await CreateGroupAsync(broker, "first")).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.PutGroupAsync(new() { GroupName = "first" })).Code);
 
         await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, Encoding.UTF8.GetBytes(Setting + "=2"));
         Assert.Single(await broker.PulledAsync("Orders"));
@@ -94,7 +94,7 @@ public sealed class LimitTests
         AssertRefused(ResponseCode.SystemError, "maxTopicNum", await CreateTopicAsync(master, "d"));
         await using var slave = await TestBroker.StartAsync(options =>
             options with { Limits = small, Role = BrokerRole.Slave, BrokerId = 1 });
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(master);
         var copy = slave.Node.Tables;
         await Eventually.TrueAsync("the slave to have everything", () => names.All(name =>
             copy.Topics.Find(name) is not null && copy.Groups.Peek(name) is not null && slave.Store.QueueBounds(name, 0).Max == 1));
@@ -126,13 +126,7 @@ public sealed class LimitTests
     private static Task<TestBroker> StartAsync(LimitOptions limits) => TestBroker.StartAsync(options => options with { Limits = limits });
 
     private static Task<RemotingCommand> CreateTopicAsync(TestBroker broker, string topic, RemotingClient? client = null) =>
-        broker.InvokeAsync(
-            RequestCode.UpdateAndCreateTopic,
-            new CreateTopicRequestHeader { Topic = topic, ReadQueueNums = 1, WriteQueueNums = 1, Perm = 6 }.ToExtFields(),
-            client: client);
-
-    private static Task<RemotingCommand> CreateGroupAsync(TestBroker broker, string group) =>
-        broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, new SubscriptionGroupConfig { GroupName = group }.Encode());
+        broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, TestBroker.TopicHeader(topic, queues: 1), client);
 
     private static void AssertRefused(int code, string setting, RemotingCommand answer)
     {

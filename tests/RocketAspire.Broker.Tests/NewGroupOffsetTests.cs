@@ -30,7 +30,7 @@ public sealed class NewGroupOffsetTests
         await broker.CreateTopicAsync("orders");
         await broker.CreateGroupAsync();
         var deletion = new DeleteSubscriptionGroupRequestHeader(PopClient.Group, true);
-        await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, deletion.ToExtFields());
+        await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, deletion);
 
         time.AdvanceInSteps(TimeSpan.FromMinutes(9), TimeSpan.FromMinutes(1));
         Assert.Equal((ResponseCode.SubscriptionGroupNotExist, -1), (await CommitAsync(broker), broker.OffsetOf("orders")));
@@ -42,6 +42,6 @@ public sealed class NewGroupOffsetTests
     {
         var header = new UpdateConsumerOffsetRequestHeader(PopClient.Group, "orders", 0, 2);
         // The broker closes idle connections when the clock moves.
-        return (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, header.ToExtFields(), client: broker.NewClient())).Code;
+        return (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, header, broker.NewClient())).Code;
     }
 }

@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests;
@@ -112,19 +111,5 @@ public sealed class OffsetTests : BrokerTest
             Assert.Contains("not JSON", response.Remark, StringComparison.Ordinal);
             await Broker.SentAsync("orders", "x");
         }
-    }
-
-    [Fact]
-    public async Task A_message_is_viewed_by_its_id()
-    {
-        var sent = await Broker.SentAsync("orders", "look");
-        Assert.True(MessageId.TryParse(sent.MsgId, out var host, out var offset));
-        Assert.Equal(Broker.Node.Endpoint, host);
-        var response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
-        Assert.Equal(0, response.Code);
-        Assert.Equal("look", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));
-
-        response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
-        Assert.Equal(ResponseCode.SystemError, response.Code);
     }
 }

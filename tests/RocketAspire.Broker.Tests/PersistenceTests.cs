@@ -7,37 +7,35 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-public sealed class PersistenceTests
+public sealed class PersistenceTests : TemporaryFolderCase
 {
     [Fact]
     public async Task A_created_topic_is_on_disk_before_the_answer()
     {
-        using var folder = new TemporaryFolder();
-        await using var broker = await TestBroker.StartAsync(folder: folder);
+        await using var broker = await TestBroker.StartAsync(folder: Folder);
         await broker.CreateTopicAsync("orders");
-        Assert.Contains("orders", TopicsIn(folder).Keys);
+        Assert.Contains("orders", SavedTopics().Keys);
         await broker.SentAsync("auto", "x");
-        Assert.Contains("auto", TopicsIn(folder).Keys);
+        Assert.Contains("auto", SavedTopics().Keys);
         await broker.PutGroupAsync(new() { GroupName = "consumers" });
         Assert.Contains(
             "consumers",
-            SubscriptionGroupAndVersion.Decode(LiveFile.Bytes(Config(folder, "subscriptionGroup.json"))).Groups.Keys
+            SubscriptionGroupAndVersion.Decode(LiveFile.Bytes(Config("subscriptionGroup.json"))).Groups.Keys
         );
     }
 
     [Fact]
     public async Task Everything_is_there_again_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await TestBroker.StartAsync(folder: folder))
+        await using (var broker = await TestBroker.StartAsync(folder: Folder))
         {
             await broker.SentAsync("orders", "x");
             await broker.CommittedAsync("consumers", "orders", 0, 1);
             await broker.PutGroupAsync(new() { GroupName = "consumers", RetryMaxTimes = 7 });
         }
 
-        Assert.False(File.Exists(folder["store/abort"]));
-        await using var again = await TestBroker.StartAsync(folder: folder);
+        Assert.False(File.Exists(Folder["store/abort"]));
+        await using var again = await TestBroker.StartAsync(folder: Folder);
         Assert.Equal("x", TestBroker.Text(Assert.Single(await again.PulledAsync("orders"))));
         Assert.Equal(1, again.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
         Assert.Equal(7, again.Node.Tables.Groups.Peek("consumers")!.RetryMaxTimes);
@@ -46,32 +44,30 @@ public sealed class PersistenceTests
     [Fact]
     public async Task Offsets_are_written_every_few_seconds_without_a_stop()
     {
-        using var folder = new TemporaryFolder();
         await using var broker = await TestBroker.StartAsync(
             static o => o with { FlushConsumerOffsetInterval = TimeSpan.FromMilliseconds(20) },
-            folder
+            Folder
         );
         await broker.CommittedAsync("consumers", "orders", 2, 17);
-        await Eventually.TrueAsync("consumerOffset.json to be written", () => File.Exists(Config(folder, "consumerOffset.json")));
-        Assert.Equal("{\"offsetTable\":{\"orders@consumers\":{\"2\":17}}}", LiveFile.Text(Config(folder, "consumerOffset.json")));
+        await Eventually.TrueAsync("consumerOffset.json to be written", () => File.Exists(Config("consumerOffset.json")));
+        Assert.Equal("{\"offsetTable\":{\"orders@consumers\":{\"2\":17}}}", LiveFile.Text(Config("consumerOffset.json")));
     }
 
     [Fact]
     public async Task Apaches_files_with_bare_keys_are_read()
     {
-        using var folder = new TemporaryFolder();
-        await using (var first = await TestBroker.StartAsync(folder: folder))
+        await using (var first = await TestBroker.StartAsync(folder: Folder))
         {
             await first.SentAsync("orders", "later", properties: TestBroker.Properties(("DELAY", "3")));
             for (var i = 0; i < 24; i++) await first.SentAsync("orders", "order", queueId: i % 2);
         }
 
         File.WriteAllText(
-            Config(folder, "consumerOffset.json"),
+            Config("consumerOffset.json"),
             "{\n\t\"offsetTable\":{\n\t\t\"orders@consumers\":{0:12,1:7\n\t\t}\n\t}\n}"
         );
-        File.WriteAllText(Config(folder, "delayOffset.json"), "{\n\t\"offsetTable\":{3:1\n\t}\n}");
-        await using var broker = await TestBroker.StartAsync(folder: folder);
+        File.WriteAllText(Config("delayOffset.json"), "{\n\t\"offsetTable\":{3:1\n\t}\n}");
+        await using var broker = await TestBroker.StartAsync(folder: Folder);
         Assert.Equal(
             (12, 7),
             (
@@ -89,22 +85,21 @@ public sealed class PersistenceTests
     [InlineData(false, true)]
     public async Task Delay_progress_beyond_the_log_neither_skips_nor_repeats_a_message(bool rebuildsQueues, bool hadSlave)
     {
-        using var folder = new TemporaryFolder();
-        await using (var first = await TestBroker.StartAsync(folder: folder))
+        await using (var first = await TestBroker.StartAsync(folder: Folder))
         {
             await first.SentAsync("orders", "old", properties: TestBroker.Properties(("DELAY", "1")));
             await first.AdvanceAsync(ms: 1000);
         }
 
-        File.WriteAllText(Config(folder, "delayOffset.json"), """{"offsetTable":{"1":10}}""");
-        if (rebuildsQueues) Directory.Delete(folder["store/consumequeue"], recursive: true);
+        File.WriteAllText(Config("delayOffset.json"), """{"offsetTable":{"1":10}}""");
+        if (rebuildsQueues) Directory.Delete(Folder["store/consumequeue"], recursive: true);
         if (hadSlave)
         {
-            using var state = new ReplicationStateFile(ReplicationStateFile.In(folder["store/config"], new FileSystemDevice()));
+            using var state = new ReplicationStateFile(ReplicationStateFile.In(Folder["store/config"], new FileSystemDevice()));
             await state.UpdateAsync(static now => now with { KnownSlaves = [1] }, Ct);
         }
 
-        await using var broker = await TestBroker.StartAsync(folder: folder);
+        await using var broker = await TestBroker.StartAsync(folder: Folder);
 
         await broker.SentAsync("orders", "new", properties: TestBroker.Properties(("DELAY", "1")));
         await broker.AdvanceAsync(ms: 1000);
@@ -115,15 +110,14 @@ public sealed class PersistenceTests
     [Fact]
     public async Task A_table_that_can_not_be_read_stops_the_start_in_one_line()
     {
-        using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(folder["store/config"]);
-        File.WriteAllText(Config(folder, "topics.json"), "{broken");
-        var e = await Assert.ThrowsAsync<StoreException>(() => TestBroker.StartAsync(folder: folder));
+        Directory.CreateDirectory(Folder["store/config"]);
+        File.WriteAllText(Config("topics.json"), "{broken");
+        var e = await Assert.ThrowsAsync<StoreException>(() => TestBroker.StartAsync(folder: Folder));
         Assert.StartsWith("config/topics.json can't be read: ", e.Message, StringComparison.Ordinal);
 
         // The folder is free again.
-        File.Delete(Config(folder, "topics.json"));
-        await using var broker = await TestBroker.StartAsync(folder: folder);
+        File.Delete(Config("topics.json"));
+        await using var broker = await TestBroker.StartAsync(folder: Folder);
         await broker.SentAsync("orders", "x");
     }
 
@@ -131,10 +125,7 @@ public sealed class PersistenceTests
     public async Task With_SYNC_FLUSH_the_answer_waits_for_the_device()
     {
         var device = new GatedDevice();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } },
-            device: device
-        );
+        await using var broker = await TestBroker.StartAsync(TestBroker.WithSyncFlush, device: device);
         await broker.CreateTopicAsync("orders");
         device.Block();
         var send = broker.SendAsync("orders", "slow");
@@ -169,10 +160,7 @@ public sealed class PersistenceTests
     public async Task After_a_failed_sync_nothing_is_reported_as_stored()
     {
         var device = new GatedDevice();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } },
-            device: device
-        );
+        await using var broker = await TestBroker.StartAsync(TestBroker.WithSyncFlush, device: device);
         await broker.CreateTopicAsync("orders");
         // Otherwise the sync of the term's marker may be the one that fails.
         await Eventually.TrueAsync("the log to be synced", () => broker.Node.Store.FlushedOffset == broker.Node.Store.MaxPhysicalOffset);
@@ -188,8 +176,8 @@ public sealed class PersistenceTests
         Assert.Equal(broker.Node.StoreProblem, await broker.TroubleAsync("storeProblem"));
     }
 
-    private static string Config(TemporaryFolder folder, string name) => folder[Path.Combine("store", "config", name)];
+    private string Config(string name) => Folder[Path.Combine("store", "config", name)];
 
-    private static IReadOnlyDictionary<string, TopicConfig> TopicsIn(TemporaryFolder folder) =>
-        TopicConfigAndVersion.Decode(LiveFile.Bytes(Config(folder, "topics.json"))).TopicConfigTable;
+    private IReadOnlyDictionary<string, TopicConfig> SavedTopics() =>
+        TopicConfigAndVersion.Decode(LiveFile.Bytes(Config("topics.json"))).TopicConfigTable;
 }

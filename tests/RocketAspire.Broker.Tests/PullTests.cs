@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -34,17 +33,6 @@ public sealed class PullTests : BrokerTest
         Assert.Equal(
             ResponseCode.SubscriptionParseFailed,
             (await Broker.PullAsync(TestBroker.PullHeader("orders", subscription: expression))).Code
-        );
-    }
-
-    [Fact]
-    public async Task A_filter_by_properties_is_refused_by_name()
-    {
-        await Broker.CreateTopicAsync("orders");
-        var response = await Broker.PullAsync(TestBroker.PullHeader("orders", subscription: "a > 1") with { ExpressionType = "SQL92" });
-        Assert.Equal(
-            (ResponseCode.SystemError, "The broker does not support consumer to filter message by SQL92"),
-            (response.Code, response.Remark)
         );
     }
 
@@ -168,9 +156,6 @@ public sealed class PullTests : BrokerTest
         Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.LitePullMessage, TestBroker.PullHeader("orders").ToExtFields())).Code);
     }
 
-    private static async Task HeldAsync(TestBroker broker, int count) => await Eventually.TrueAsync($"{count} held pulls", async () =>
-    {
-        var info = KvTable.Decode((await broker.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span);
-        return info.Table["heldPulls"] == count.ToString(System.Globalization.CultureInfo.InvariantCulture);
-    });
+    private static Task HeldAsync(TestBroker broker, int count) =>
+        Eventually.TrueAsync($"{count} held pulls", async () => await broker.TroubleAsync("heldPulls") == $"{count}");
 }

@@ -90,10 +90,11 @@ public sealed class QueryTests : BrokerTest
     {
         var sent = await Broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
         Assert.True(MessageId.TryParse(sent.MsgId, out _, out var offset));
-        var response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
+        var response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset));
+        Assert.Equal(ResponseCode.Success, response.Code);
         Assert.Equal("a", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));
-        response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1).ToExtFields());
-        Assert.Equal((ResponseCode.SystemError, $"can not find message by the offset, {offset + 1}"), (response.Code, response.Remark));
+        response = await Broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset + 1));
+        Assert.Equal((ResponseCode.SystemError, $"can not find message by the offset, {offset + 1}"), response.Outcome());
     }
 
     [Fact]
@@ -128,16 +129,10 @@ public sealed class QueryTests : BrokerTest
     [Fact]
     public async Task Queue_entries_that_are_not_there_are_told_of()
     {
-        var response = await Broker.InvokeAsync(
-            RequestCode.QueryConsumeQueue,
-            new QueryConsumeQueueRequestHeader("orders", 0, 0, 1, null).ToExtFields()
-        );
-        Assert.Equal((ResponseCode.SystemError, "0@orders is not exist!"), (response.Code, response.Remark));
+        var response = await Broker.InvokeAsync(RequestCode.QueryConsumeQueue, new QueryConsumeQueueRequestHeader("orders", 0, 0, 1, null));
+        Assert.Equal((ResponseCode.SystemError, "0@orders is not exist!"), response.Outcome());
         await Broker.SentAsync("orders", "a");
-        response = await Broker.InvokeAsync(
-            RequestCode.QueryConsumeQueue,
-            new QueryConsumeQueueRequestHeader("orders", 0, 1, 1, null).ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.QueryConsumeQueue, new QueryConsumeQueueRequestHeader("orders", 0, 1, 1, null));
         Assert.Equal(
             (ResponseCode.Success, "Index 1 of 0@orders is not exist!", 0),
             (response.Code, response.Remark, response.Body.Length)
@@ -165,26 +160,24 @@ public sealed class QueryTests : BrokerTest
         {
             var response = await Broker.InvokeAsync(
                 RequestCode.SearchOffsetByTimestamp,
-                new SearchOffsetRequestHeader("orders", 0, start + ms, boundary).ToExtFields()
+                new SearchOffsetRequestHeader("orders", 0, start + ms, boundary)
             );
             Assert.Equal($"{expected}", response.ExtFields["offset"]);
         }
     }
 
     private static Task<RemotingCommand> AskAsync(TestBroker broker, QueryMessageRequestHeader header) =>
-        broker.InvokeAsync(RequestCode.QueryMessage, header.ToExtFields());
+        broker.InvokeAsync(RequestCode.QueryMessage, header);
 
     private static async Task<IEnumerable<string>> FoundAsync(TestBroker broker, QueryMessageRequestHeader header)
     {
-        var response = await AskAsync(broker, header);
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        var response = await AskAsync(broker, header).SucceedsAsync();
         return MessageRecordCodec.DecodeAll(response.Body).Select(TestBroker.Text);
     }
 
     private static async Task<QueryConsumeQueueBody> EntriesAsync(TestBroker broker, QueryConsumeQueueRequestHeader header)
     {
-        var response = await broker.InvokeAsync(RequestCode.QueryConsumeQueue, header.ToExtFields());
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        var response = await broker.InvokeAsync(RequestCode.QueryConsumeQueue, header).SucceedsAsync();
         return QueryConsumeQueueBody.Decode(response.Body.Span);
     }
 }

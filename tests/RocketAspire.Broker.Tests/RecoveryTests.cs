@@ -3,7 +3,6 @@ using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
@@ -45,7 +44,7 @@ public sealed class RecoveryTests
         {
             await PopTests.FillAsync(first, 2);
             await first.PoppedAsync(PopClient.PopHeader("orders"), 2);
-            Assert.Equal(0, (await first.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
+            Assert.Equal(0, (await first.DeleteTopicAsync("orders")).Code);
             _device = _device.ProcessKilled();
         }
 
@@ -62,10 +61,10 @@ public sealed class RecoveryTests
         await broker.SentAsync("orders", "old");
         await broker.CommittedAsync("consumers", "orders", 0, 1);
         _device.IsFullFor = static _ => true;
-        Assert.NotEqual(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
+        Assert.NotEqual(0, (await broker.DeleteTopicAsync("orders")).Code);
 
         _device.IsFullFor = null;
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
+        Assert.Equal(0, (await broker.DeleteTopicAsync("orders")).Code);
 
         Assert.Equal((-1, 0), (broker.OffsetOf("orders", group: "consumers"), broker.Store.QueueBounds("orders", 0).Max));
     }
@@ -78,7 +77,7 @@ public sealed class RecoveryTests
         await broker.CreateGroupAsync("billing_orders");
         await broker.SentAsync("%RETRY%billing_orders", "sent back");
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
+        Assert.Equal(0, (await broker.DeleteTopicAsync("orders")).Code);
 
         Assert.Equal(["sent back"], (await broker.ArrivedAsync("%RETRY%billing_orders", 1)).Select(TestBroker.Text));
     }
@@ -122,7 +121,7 @@ public sealed class RecoveryTests
         await broker.SentAsync("orders", "old");
         await broker.PoppedAsync(ordered, 1);
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
+        Assert.Equal(0, (await broker.DeleteTopicAsync("orders")).Code);
         await broker.SentAsync("orders", "new");
 
         Assert.Equal("new", Assert.Single(await broker.PoppedAsync(ordered, 1)).Text);
@@ -189,7 +188,7 @@ public sealed class RecoveryTests
 
         await using var master = await StartAsync(new PowerLossDevice(), options => MasterAt(port, options));
         await master.CreateTopicAsync("meanwhile");
-        var deleted = await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" });
+        var deleted = await master.DeleteTopicAsync("orders");
         await using var slave = await StartAsync(slaveDevice, options => SlaveOf(port, options));
         await TakesAsync(master, "new");
 

@@ -36,7 +36,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task The_order_of_start_does_not_matter()
     {
-        var port = FreePort();
+        var port = FreePorts.Next();
         await using var broker = await TestBroker.StartAsync(o => o with { NameServers = [$"127.0.0.1:{port}"] });
         Assert.False(broker.Node.Registered.IsCompleted);
         await using var nameServer = await NameServerAsync(port);
@@ -46,7 +46,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task A_name_server_that_was_restarted_knows_its_brokers_long_before_the_next_period()
     {
-        var port = FreePort();
+        var port = FreePorts.Next();
         var address = $"127.0.0.1:{port}";
         await using var broker = await TestBroker.StartAsync(o =>
             o with
@@ -99,7 +99,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task A_slave_whose_master_is_gone_gives_its_topics_a_route_at_a_name_server_that_starts_anew()
     {
-        var port = FreePort();
+        var port = FreePorts.Next();
         var address = $"127.0.0.1:{port}";
         await using var slave = await TestBroker.StartAsync(o => o with
         {
@@ -136,6 +136,4 @@ public sealed class RegistrationTests
             TestBroker.Long,
             Ct
         );
-
-    private static int FreePort() => FreePorts.Next();
 }

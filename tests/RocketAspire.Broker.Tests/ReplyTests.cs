@@ -23,12 +23,11 @@ public sealed class ReplyTests
     public async Task A_reply_is_passed_on_to_who_asked_and_a_copy_is_kept(int code)
     {
         await using var broker = await TestBroker.StartAsync();
-        var asker = new Asker(static request => request.CreateResponse(0));
-        await asker.ConnectAsync(broker);
-        var response = await ReplyAsync(broker, code, Properties);
-        Assert.Equal((0, null), (response.Code, response.Remark));
-        var push = asker.Seen!;
-        Assert.True(RequestHeader.TryRead<ReplyMessageRequestHeader>(push.ExtFields, out var header, out var problem), problem);
+        RemotingCommand? seen = null;
+        await ConnectAskerAsync(broker, request => (seen = request).CreateResponse(0));
+        var response = await ReplyAsync(broker, code, Properties).SucceedsAsync();
+        var push = seen!;
+        var header = push.Header<ReplyMessageRequestHeader>();
         Assert.Equal((ReplyTopic, broker.Address, "hello"), (header.Topic, header.StoreHost, Encoding.UTF8.GetString(push.Body.Span)));
         var properties = Encoding.UTF8.GetBytes(header.Properties!);
         Assert.Equal("c-1", MessageProperties.Get(properties, "CORRELATION_ID"));
@@ -36,7 +35,7 @@ public sealed class ReplyTests
 
         var copy = Assert.Single(await broker.PulledAsync(ReplyTopic));
         Assert.Equal("hello", TestBroker.Text(copy));
-        Assert.Null(MessageProperties.Get(copy.Properties.Span, "PUSH_REPLY_TIME"));
+        Assert.Null(copy.Property("PUSH_REPLY_TIME"));
         Assert.Equal(MessageId.Create(broker.Node.Address.Host, copy.PhysicalOffset), response.ExtFields["msgId"]);
     }
 
@@ -45,12 +44,12 @@ public sealed class ReplyTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { StoreReplyMessageEnable = false });
         var response = await ReplyAsync(broker, RequestCode.SendReplyMessageV2, Properties);
-        Assert.Equal((1, "push reply message fail, channel of <asker> not found."), (response.Code, response.Remark));
+        Assert.Equal((1, "push reply message fail, channel of <asker> not found."), response.Outcome());
         response = await ReplyAsync(broker, RequestCode.SendReplyMessageV2, TestBroker.Properties(("CORRELATION_ID", "c-1")));
-        Assert.Equal((1, "reply message properties[REPLY_TO_CLIENT] is null"), (response.Code, response.Remark));
-        await new Asker(static request => request.CreateResponse(1)).ConnectAsync(broker);
+        Assert.Equal((1, "reply message properties[REPLY_TO_CLIENT] is null"), response.Outcome());
+        await ConnectAskerAsync(broker, static request => request.CreateResponse(1));
         response = await ReplyAsync(broker, RequestCode.SendReplyMessageV2, Properties);
-        Assert.Equal((1, "push reply message to askerfail."), (response.Code, response.Remark));
+        Assert.Equal((1, "push reply message to askerfail."), response.Outcome());
         Assert.Equal(0, broker.Store.QueueBounds(ReplyTopic, 0).Max);
     }
 
@@ -64,26 +63,10 @@ public sealed class ReplyTests
         );
     }
 
-    private sealed class Asker(Func<RemotingCommand, RemotingCommand> answer) : IRequestProcessor
+    private static async Task ConnectAskerAsync(TestBroker broker, Func<RemotingCommand, RemotingCommand> answer)
     {
-        public int Code => RequestCode.PushReplyMessageToClient;
-
-        public RemotingCommand? Seen { get; private set; }
-
-        public async Task ConnectAsync(TestBroker broker)
-        {
-            var heartbeat = new HeartbeatData { ClientId = "asker", Producers = ["askers"] };
-            Assert.Equal(0, (await broker.InvokeAsync(RequestCode.HeartBeat, null, heartbeat.Encode(), broker.NewClient(this))).Code);
-        }
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        )
-        {
-            Seen = request;
-            return new(answer(request));
-        }
+        var asker = broker.NewClient(Processor.Of(RequestCode.PushReplyMessageToClient, answer));
+        var heartbeat = new HeartbeatData { ClientId = "asker", Producers = ["askers"] };
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.HeartBeat, null, heartbeat.Encode(), asker)).Code);
     }
 }

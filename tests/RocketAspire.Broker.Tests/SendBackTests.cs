@@ -7,11 +7,8 @@ namespace RocketAspire.Broker.Tests;
 
 public sealed class SendBackTests : BrokerTest
 {
-    internal static async Task SentBackAsync(TestBroker broker, MessageRecord record, int delayLevel, string group = "consumers")
-    {
-        var response = await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, delayLevel, group: group));
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-    }
+    internal static Task SentBackAsync(TestBroker broker, MessageRecord record, int delayLevel, string group = "consumers") =>
+        broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, delayLevel, group: group)).SucceedsAsync();
 
     private static ExtFields Back(MessageRecord record, int delayLevel = 0, int? maximum = null, string group = "consumers") =>
         new ConsumerSendMsgBackRequestHeader
@@ -58,8 +55,8 @@ public sealed class SendBackTests : BrokerTest
         await Broker.AdvanceAsync(ms: 30_000);
         var twice = (await Broker.PulledAsync("%RETRY%consumers"))[1];
         Assert.Equal(2, twice.ReconsumeTimes);
-        Assert.Equal("orders", MessageProperties.Get(twice.Properties.Span, "RETRY_TOPIC"));
-        Assert.Equal(sent.MsgId, MessageProperties.Get(twice.Properties.Span, "ORIGIN_MESSAGE_ID"));
+        Assert.Equal("orders", twice.Property("RETRY_TOPIC"));
+        Assert.Equal(sent.MsgId, twice.Property("ORIGIN_MESSAGE_ID"));
     }
 
     [Fact]
@@ -69,8 +66,8 @@ public sealed class SendBackTests : BrokerTest
         var original = Assert.Single(await Broker.PulledAsync("orders"));
         await Broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(original));
         var waiting = Assert.Single(await Broker.PulledAsync("SCHEDULE_TOPIC_XXXX", queueId: 2));
-        Assert.Equal("%RETRY%consumers", MessageProperties.Get(waiting.Properties.Span, "REAL_TOPIC"));
-        Assert.Equal("3", MessageProperties.Get(waiting.Properties.Span, "DELAY"));
+        Assert.Equal("%RETRY%consumers", waiting.Property("REAL_TOPIC"));
+        Assert.Equal("3", waiting.Property("DELAY"));
     }
 
     [Fact]
@@ -84,8 +81,8 @@ public sealed class SendBackTests : BrokerTest
         await Broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, maximum: 1));
         var dead = Assert.Single(await Broker.PulledAsync("%DLQ%consumers"));
         Assert.Equal(("hopeless", 2), (TestBroker.Text(dead), dead.ReconsumeTimes));
-        Assert.Equal("orders", MessageProperties.Get(dead.Properties.Span, "RETRY_TOPIC"));
-        Assert.Equal("0", MessageProperties.Get(dead.Properties.Span, "DELAY"));
+        Assert.Equal("orders", dead.Property("RETRY_TOPIC"));
+        Assert.Equal("0", dead.Property("DELAY"));
     }
 
     [Fact]
@@ -121,6 +118,6 @@ public sealed class SendBackTests : BrokerTest
         await broker.PutGroupAsync(new() { GroupName = "consumers" });
         var nowhere = new ConsumerSendMsgBackRequestHeader { Offset = 1_000_000, Group = "consumers" }.ToExtFields();
         var response = await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, nowhere);
-        Assert.Equal((ResponseCode.SystemError, "look message by offset failed, 1000000"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, "look message by offset failed, 1000000"), response.Outcome());
     }
 }

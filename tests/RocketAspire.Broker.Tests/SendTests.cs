@@ -16,9 +16,9 @@ public sealed class SendTests : BrokerTest
 
         var record = Assert.Single(await Broker.PulledAsync("orders", queueId: 2));
         Assert.Equal("hello", TestBroker.Text(record));
-        Assert.Equal("a", MessageProperties.Get(record.Properties.Span, "TAGS"));
-        Assert.Equal("k1", MessageProperties.Get(record.Properties.Span, "KEYS"));
-        Assert.Equal("DefaultCluster", MessageProperties.Get(record.Properties.Span, "CLUSTER"));
+        Assert.Equal("a", record.Property("TAGS"));
+        Assert.Equal("k1", record.Property("KEYS"));
+        Assert.Equal("DefaultCluster", record.Property("CLUSTER"));
         Assert.Equal(1_700_000_000_000, record.BornTimestamp);
         Assert.Equal(Broker.Node.Endpoint, record.StoreHost);
         Assert.Equal(sent.MsgId, MessageId.Create(record.StoreHost, record.PhysicalOffset));
@@ -172,10 +172,10 @@ public sealed class SendTests : BrokerTest
         var fields = TestBroker.Header("orders").ToExtFieldsV2();
         fields["e"] = "none";
         var response = await Broker.InvokeAsync(RequestCode.SendMessageV2, fields, [1]);
-        Assert.Equal((ResponseCode.SystemError, "header field e is not a number in range: none"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, "header field e is not a number in range: none"), response.Outcome());
 
         response = await Broker.InvokeAsync(RequestCode.SendMessage, new ExtFields { { "producerGroup", "p" } }, [1]);
-        Assert.Equal((ResponseCode.SystemError, "header field topic is missing"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, "header field topic is missing"), response.Outcome());
         await Broker.SentAsync("orders", "x");
     }
 

@@ -48,7 +48,7 @@ public sealed class SettingsFileStartTests : TemporaryFolderCase
         var request =
             RemotingCommand.CreateRequest(RequestCode.UpdateBrokerConfig, null, "deleteWhen=05\nfileReservedTime=48\n"u8.ToArray());
         var response = await client.InvokeAsync($"127.0.0.1:{port}", request, TimeSpan.FromSeconds(30), Token);
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        Assert.Equal((0, null), response.Outcome());
         Assert.Equal(
             $"# ours\nbrokerName=broker-a\nbrokerIP1=127.0.0.1\nlistenPort={port}\nstorePathRootDir=store\n"
                 + "deleteWhen=05\nfileReservedTime=48\n",

@@ -1,7 +1,5 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
 
@@ -88,8 +86,7 @@ public sealed class StateFileDamageTests : TemporaryFolderCase
         {
             await using var broker = await TestBroker.StartAsync(WithUsers, folder);
             await broker.SentAsync("orders", "x");
-            await broker.InvokeAsync(
-                RequestCode.UpdateConsumerOffset, new UpdateConsumerOffsetRequestHeader("consumers", "orders", 0, i).ToExtFields());
+            await broker.CommitAsync("consumers", "orders", 0, i);
             await broker.PutGroupAsync(new() { GroupName = "consumers", RetryMaxTimes = 3 });
             await broker.CreateTopicAsync($"topic-{i}");
         }

@@ -26,4 +26,19 @@ internal static class StoreReading
     /// <summary>The first queue's messages.</summary>
     public static List<MessageRecord> ReadAll(this MessageStore store, string topic) =>
         MessageRecordCodec.DecodeAll(store.ReadQueue(topic, 0, 0, 32, 1 << 20, null).Body);
+
+    public static string? Property(this MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
+
+    public static List<string> Bodies(this MessageStore store, string topic, int queueId)
+    {
+        var bodies = new List<string>();
+        var at = store.QueueBounds(topic, queueId).Min;
+        while (store.ReadQueue(topic, queueId, at, 1000, 1 << 20, null) is { Status: QueueReadStatus.Found } read)
+        {
+            bodies.AddRange(MessageRecordCodec.DecodeAll(read.Body).Select(TestBroker.Text));
+            at = read.NextBeginOffset;
+        }
+
+        return bodies;
+    }
 }

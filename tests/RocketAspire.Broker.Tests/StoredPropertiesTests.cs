@@ -20,8 +20,8 @@ public sealed class StoredPropertiesTests
         );
 
         var copy = Assert.Single(await broker.PoppedAsync(PopHeader("copies"), 1));
-        Assert.Null(MessageProperties.Get(copy.Record.Properties.Span, MessageProperties.PopCheckPoint));
-        Assert.Equal("x", MessageProperties.Get(copy.Record.Properties.Span, "own"));
+        Assert.Null(copy.Record.Property(MessageProperties.PopCheckPoint));
+        Assert.Equal("x", copy.Record.Property("own"));
     }
 
     [Fact]
@@ -46,9 +46,7 @@ public sealed class StoredPropertiesTests
             await broker.SentAsync("orders", "c", properties: TestBroker.Properties(("UNIQ_KEY", "mine"))),
         };
 
-        var ids = (await broker.PulledAsync("orders")).ConvertAll(static record =>
-            MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey)
-        );
+        var ids = (await broker.PulledAsync("orders")).ConvertAll(static record => record.Property(MessageProperties.UniqKey));
 
         Assert.Equal(sent.Select(static answer => answer.TransactionId), ids);
         Assert.Equal("mine", ids[2]);

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -97,6 +98,9 @@ internal sealed class TestBroker : IAsyncDisposable
             IndexEntries = 4000,
         };
 
+    public static BrokerOptions WithSyncFlush(BrokerOptions options) =>
+        options with { Store = options.Store with { Flush = FlushMode.Sync } };
+
     /// <summary>Moves the clock, and returns when the broker has delivered the delayed, timed and popped messages that are due.</summary>
     public async Task AdvanceAsync(long ms)
     {
@@ -124,7 +128,7 @@ internal sealed class TestBroker : IAsyncDisposable
             Role = BrokerRole.Slave,
             BrokerId = 1,
         }));
-        slave.Node.MasterSlave!.OnRegistered(Address, Node.MasterSlave!.HaServerAddress);
+        slave.Follow(this);
         await Eventually.TrueAsync("a message that both have", async () =>
             (await SendAsync(Header("Orders"), [1], client)).Code == ResponseCode.Success
         );
@@ -138,21 +142,22 @@ internal sealed class TestBroker : IAsyncDisposable
         return client;
     }
 
-    public async Task<RemotingCommand> InvokeAsync(
-        int code,
-        ExtFields? fields = null,
-        byte[]? body = null,
-        RemotingClient? client = null,
-        int? version = null
-    )
+    public RemotingClient ClientOf(AclCredentials account)
+    {
+        var client = new RemotingClient(new RemotingClientOptions { Credentials = account }, NullLoggerFactory.Instance);
+        _clients.Add(client);
+        return client;
+    }
+
+    public async Task<RemotingCommand> InvokeAsync(int code, ExtFields? fields = null, byte[]? body = null, RemotingClient? client = null)
     {
         RequireOwner();
         if (!IsWrite(code)) Node.Store.WaitForDispatch();
-        var request = version is { } v
-            ? new RemotingCommand { Code = code, ExtFields = fields ?? new(), Body = body, Version = v }
-            : RemotingCommand.CreateRequest(code, fields, body);
-        return await (client ?? Client).InvokeAsync(Address, request, Long, Ct);
+        return await (client ?? Client).InvokeAsync(Address, RemotingCommand.CreateRequest(code, fields, body), Long, Ct);
     }
+
+    public Task<RemotingCommand> InvokeAsync<T>(int code, T header, RemotingClient? client = null)
+        where T : class, IRequestHeader<T> => InvokeAsync(code, header.ToExtFields(), null, client);
 
     public static SendMessageRequestHeader Header(string topic, int queueId = 0, string? properties = null) => new()
     {
@@ -172,13 +177,8 @@ internal sealed class TestBroker : IAsyncDisposable
     public Task<RemotingCommand> SendAsync(SendMessageRequestHeader header, byte[] body, RemotingClient? client = null) =>
         InvokeAsync(header.Batch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2, header.ToExtFieldsV2(), body, client);
 
-    public async Task<SendMessageResponseHeader> SentAsync(string topic, string body, int queueId = 0, string? properties = null)
-    {
-        var response = await SendAsync(topic, body, queueId, properties);
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-        Assert.True(RequestHeader.TryRead<SendMessageResponseHeader>(response.ExtFields, out var header, out var problem), problem);
-        return header;
-    }
+    public async Task<SendMessageResponseHeader> SentAsync(string topic, string body, int queueId = 0, string? properties = null) =>
+        (await SendAsync(topic, body, queueId, properties).SucceedsAsync()).Header<SendMessageResponseHeader>();
 
     public Task<RemotingCommand> PullAsync(PullMessageRequestHeader header, RemotingClient? client = null) =>
         InvokeAsync(RequestCode.PullMessage, header.ToExtFields(), null, client);
@@ -219,22 +219,29 @@ internal sealed class TestBroker : IAsyncDisposable
     public Task<RemotingCommand> PutGroupAsync(SubscriptionGroupConfig group) =>
         InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, group.Encode());
 
-    public async Task CreateTopicAsync(string topic, int queues = 4, int perm = 6)
-    {
-        var response = await InvokeAsync(
-            RequestCode.UpdateAndCreateTopic,
-            new CreateTopicRequestHeader { Topic = topic, ReadQueueNums = queues, WriteQueueNums = queues, Perm = perm }.ToExtFields());
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-    }
+    public static CreateTopicRequestHeader TopicHeader(string topic, int queues = 4, int perm = 6) =>
+        new() { Topic = topic, ReadQueueNums = queues, WriteQueueNums = queues, Perm = perm };
+
+    public Task CreateTopicAsync(string topic, int queues = 4, int perm = 6, string? attributes = null) =>
+        InvokeAsync(RequestCode.UpdateAndCreateTopic, TopicHeader(topic, queues, perm) with { Attributes = attributes }).SucceedsAsync();
+
+    public Task<RemotingCommand> DeleteTopicAsync(string topic) =>
+        InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic));
+
+    public Task<RemotingCommand> DeleteGroupAsync(string group, bool withOffsets = true) =>
+        InvokeAsync(RequestCode.DeleteSubscriptiongroup, new DeleteSubscriptionGroupRequestHeader(group, withOffsets));
+
+    public Task<RemotingCommand> CommitAsync(string group, string topic, int queueId, long offset) =>
+        InvokeAsync(RequestCode.UpdateConsumerOffset, new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset));
+
+    public void Follow(TestBroker master) => Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
 
     /// <summary>Tells a group's progress as its consumers do; group and topic are made where they are missing.</summary>
     public async Task CommittedAsync(string group, string topic, int queueId, long offset)
     {
         Node.Tables.Groups.Find(group);
         Node.Tables.Topics.GetOrCreate(topic, TopicConfig.DefaultQueueNums, PermName.ReadWrite, 0);
-        var header = new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset);
-        var response = await InvokeAsync(RequestCode.UpdateConsumerOffset, header.ToExtFields());
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        await CommitAsync(group, topic, queueId, offset).SucceedsAsync();
     }
 
     /// <summary>What it tells of itself under a key; null when that isn't there.</summary>
@@ -258,6 +265,17 @@ internal sealed class TestBroker : IAsyncDisposable
     }
 
     public static string Text(MessageRecord record) => Encoding.UTF8.GetString(record.Body.Span);
+
+    /// <summary>For tests that append to the store directly.</summary>
+    public static MessageRecord Message(string topic, byte[] body, byte[]? properties = null, long bornMs = 0) => new()
+    {
+        Topic = topic,
+        BornTimestamp = bornMs,
+        BornHost = new(IPAddress.Loopback, 1),
+        StoreHost = new(IPAddress.Loopback, 2),
+        Body = body,
+        Properties = properties,
+    };
 
     public async ValueTask DisposeAsync()
     {

@@ -19,7 +19,7 @@ public sealed class TopicAdminTests : BrokerTest
         Assert.Equal((5, 4), (changed.WriteQueueNums, changed.Perm));
         await Broker.CommittedAsync("consumers", "orders", 0, 9);
 
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("orders")).Code);
         Assert.Null(await ReadAsync(Broker, "orders"));
         Assert.Equal(-1, Broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
     }
@@ -29,7 +29,7 @@ public sealed class TopicAdminTests : BrokerTest
     {
         for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", $"old {i}");
         Assert.Equal(3, Broker.Store.QueueBounds("orders", 0).Max);
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("orders")).Code);
         Assert.DoesNotContain(Broker.Store.Queues, static queue => queue.Topic == "orders");
 
         await Broker.SentAsync("orders", "new");
@@ -51,10 +51,7 @@ public sealed class TopicAdminTests : BrokerTest
         {
             var create = new CreateTopicRequestHeader { Topic = topic }.ToExtFields();
             Assert.Equal(ResponseCode.InvalidParameter, (await Broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, create)).Code);
-            Assert.Equal(
-                ResponseCode.InvalidParameter,
-                (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader(topic).ToExtFields())).Code
-            );
+            Assert.Equal(ResponseCode.InvalidParameter, (await Broker.DeleteTopicAsync(topic)).Code);
         }
     }
 
@@ -125,11 +122,10 @@ public sealed class TopicAdminTests : BrokerTest
 
     private static async Task<(int Code, string? Remark)> AttributesAsync(TestBroker broker, string attributes)
     {
-        var response = await broker.InvokeAsync(
+        return await broker.InvokeAsync(
             RequestCode.UpdateAndCreateTopic,
-            new CreateTopicRequestHeader { Topic = "orders", Attributes = attributes }.ToExtFields()
-        );
-        return (response.Code, response.Remark);
+            new CreateTopicRequestHeader { Topic = "orders", Attributes = attributes }
+        ).OutcomeAsync();
     }
 
     /// <summary>A topic may be ordered by its own settings, of which name servers know nothing.</summary>
@@ -196,23 +192,15 @@ public sealed class TopicAdminTests : BrokerTest
             ConsumeBroadcastEnable = false,
         };
         Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, config.Encode())).Code);
-        var read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
+        var read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers"));
         Assert.Equal(config, SubscriptionGroupConfig.Decode(read.Body.Span));
         var all = SubscriptionGroupAndVersion.Decode((await Broker.InvokeAsync(RequestCode.GetAllSubscriptiongroupConfig)).Body.Span);
         Assert.Equal(config, all.Groups["consumers"]);
         Assert.Contains("TOOLS_CONSUMER", all.Groups.Keys);
 
         await Broker.CommittedAsync("consumers", "orders", 0, 9);
-        Assert.Equal(
-            0,
-            (
-                await Broker.InvokeAsync(
-                    RequestCode.DeleteSubscriptiongroup,
-                    new DeleteSubscriptionGroupRequestHeader("consumers", true).ToExtFields()
-                )
-            ).Code
-        );
-        read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers").ToExtFields());
+        Assert.Equal(0, (await Broker.DeleteGroupAsync("consumers")).Code);
+        read = await Broker.InvokeAsync(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader("consumers"));
         Assert.Equal(ResponseCode.SubscriptionGroupNotExist, read.Code);
         Assert.Equal(-1, Broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0));
     }
@@ -224,7 +212,7 @@ public sealed class TopicAdminTests : BrokerTest
         for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", "x", queueId: 1);
         var records = await Broker.PulledAsync("orders", queueId: 1);
         var stats = TopicStatsTable.Decode(
-            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("orders").ToExtFields())).Body.Span
+            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("orders"))).Body.Span
         );
         Assert.Equal(
             [
@@ -235,7 +223,7 @@ public sealed class TopicAdminTests : BrokerTest
         );
         Assert.Equal(
             ResponseCode.TopicNotExist,
-            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("none").ToExtFields())).Code
+            (await Broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("none"))).Code
         );
 
         await Broker.CommittedAsync("consumers", "orders", 1, 2);
@@ -372,7 +360,7 @@ public sealed class TopicAdminTests : BrokerTest
 
     private static async Task<TopicConfig?> ReadAsync(TestBroker broker, string topic)
     {
-        var response = await broker.InvokeAsync(RequestCode.GetTopicConfig, new TopicRequestHeader(topic).ToExtFields());
+        var response = await broker.InvokeAsync(RequestCode.GetTopicConfig, new TopicRequestHeader(topic));
         return response.Code == ResponseCode.TopicNotExist ? null : TopicConfig.Decode(response.Body.Span);
     }
 

@@ -2,13 +2,12 @@ using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Transactions;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>Topics and settings change while delayed, timed and half messages wait.</summary>
-public sealed class WaitingMessageTests
+public sealed class WaitingMessageTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData("DELAY", "2", false)]
@@ -17,13 +16,12 @@ public sealed class WaitingMessageTests
     [InlineData("TIMER_DELAY_SEC", "5", true)]
     public async Task A_message_that_waited_for_a_deleted_topic_does_not_arrive_in_a_new_one(string name, string value, bool restarts)
     {
-        using var folder = new TemporaryFolder();
         var properties = TestBroker.Properties((name, value));
-        await using var broker = await AfterAsync(folder, restarts, async first =>
+        await using var broker = await AfterAsync(Folder, restarts, async first =>
         {
             await first.SentAsync("orders", "old", properties: properties);
             await first.SentAsync("others", "kept", properties: properties);
-            await DeleteAsync(first);
+            await first.DeleteTopicAsync("orders").SucceedsAsync();
             await first.SentAsync("orders", "new", properties: properties);
         });
 
@@ -36,12 +34,11 @@ public sealed class WaitingMessageTests
     [InlineData(true)]
     public async Task The_commit_of_a_half_message_of_a_deleted_topic_delivers_nothing(bool restarts)
     {
-        using var folder = new TemporaryFolder();
         var halves = new List<SendMessageResponseHeader>();
-        await using var broker = await AfterAsync(folder, restarts, async first =>
+        await using var broker = await AfterAsync(Folder, restarts, async first =>
         {
             halves.Add(await TestProducer.SendHalfAsync(first, "old"));
-            await DeleteAsync(first);
+            await first.DeleteTopicAsync("orders").SucceedsAsync();
             halves.Add(await TestProducer.SendHalfAsync(first, "new"));
         });
 
@@ -54,10 +51,9 @@ public sealed class WaitingMessageTests
     public async Task No_producer_is_asked_about_a_half_message_of_a_deleted_topic()
     {
         await using var broker = await TestBroker.StartAsync();
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = MessageSysFlag.TransactionCommit;
+        var producer = await TestProducer.ConnectAsync(broker, answer: MessageSysFlag.TransactionCommit);
         await SendHalfAsync(broker, "old");
-        await DeleteAsync(broker);
+        await broker.DeleteTopicAsync("orders").SucceedsAsync();
         await SendHalfAsync(broker, "new");
 
         await broker.CheckTransactionsAsync();
@@ -69,11 +65,10 @@ public sealed class WaitingMessageTests
     [Fact]
     public async Task Waiting_messages_above_a_lowered_maxMessageSize_arrive_and_can_become_dead_letters()
     {
-        using var folder = new TemporaryFolder();
         var body = new string('x', 5000);
         SendMessageResponseHeader? half = null;
         await using var broker = await AfterAsync(
-            folder,
+            Folder,
             restarts: true,
             async first =>
             {
@@ -114,8 +109,5 @@ public sealed class WaitingMessageTests
     }
 
     private static async Task CommitAsync(TestBroker broker, SendMessageResponseHeader half) =>
-        Assert.Equal(0, (await TestProducer.EndAsync(broker, TestProducer.EndOf(half, MessageSysFlag.TransactionCommit))).Code);
-
-    private static async Task DeleteAsync(TestBroker broker) =>
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.Equal(0, (await TestProducer.EndAsync(broker, half, MessageSysFlag.TransactionCommit)).Code);
 }

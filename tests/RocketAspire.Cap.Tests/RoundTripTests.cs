@@ -198,10 +198,5 @@ public sealed class RoundTripTests
             "three members", async () => (await rocketmq.Admin.Groups.GetConnectionsAsync(Group, Ct))?.Connections.Count == 3);
     }
 
-    private static Dictionary<string, string?> Headers(params ReadOnlySpan<(string Name, string? Value)> headers)
-    {
-        var result = new Dictionary<string, string?>();
-        foreach (var (name, value) in headers) result[name] = value;
-        return result;
-    }
+    private static Dictionary<string, string?> Headers(params (string Name, string? Value)[] headers) => headers.ToDictionary();
 }

@@ -65,11 +65,7 @@ public sealed class TopicTypeTests
         private RemotingCommand Route(RemotingCommand request)
         {
             if (request.ExtFields["topic"] != "order_created") return request.CreateResponse(ResponseCode.TopicNotExist, "no route");
-            var route = new TopicRouteData
-            {
-                QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 4, WriteQueueNums = 4, Perm = 6 }],
-                BrokerDatas = [new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = Address } }],
-            };
+            var route = StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = Address }));
             return request.CreateResponse(ResponseCode.Success, body: route.Encode(quoteKeys: true));
         }
 
@@ -85,10 +81,8 @@ public sealed class TopicTypeTests
             }
 
             Stored.Enqueue((properties.GetValueOrDefault(RocketMQCapHeaders.ShardingKey), request.ExtFields["e"]));
-            var response = request.CreateResponse(ResponseCode.Success);
-            response.ExtFields["msgId"] = new string('0', 32);
+            var response = request.Stored();
             response.ExtFields["queueId"] = request.ExtFields["e"];
-            response.ExtFields["queueOffset"] = "0";
             return response;
         }
     }

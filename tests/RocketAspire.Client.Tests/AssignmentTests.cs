@@ -5,42 +5,37 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class AssignmentTests
+public sealed class AssignmentTests : OnEmbeddedCluster
 {
     [Theory]
     [InlineData(true, MessageModel.Clustering)]
     [InlineData(false, MessageModel.Broadcasting)]
     public async Task What_is_sent_after_the_first_assignment_arrives(bool orderly, MessageModel model)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = 0; i < 4; i++) await producer.SendAsync(Message(topic, "old"), new(topic, "broker-a", i), Ct);
-        await cluster.ReadAsync(topic, 4);
-        var received = new Received();
+        var topic = await Cluster.TopicAsync();
+        for (var i = 0; i < 4; i++) await Producer.SendAsync(Message(topic, "old"), new(topic, "broker-a", i), Ct);
+        await Cluster.ReadAsync(topic, 4);
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { ConsumeFromWhere = ConsumeFromWhere.NewOnly, Orderly = orderly, MessageModel = model },
-            received.HandleAsync, Ct);
+            Cluster.Consumer(topic) with { ConsumeFromWhere = ConsumeFromWhere.NewOnly, Orderly = orderly, MessageModel = model },
+            Received.HandleAsync, Ct);
 
         await consumer.WaitUntilAssignedAsync(Ct);
-        for (var i = 0; i < 4; i++) await producer.SendAsync(Message(topic, i), new(topic, "broker-a", i), Ct);
+        for (var i = 0; i < 4; i++) await Producer.SendAsync(Message(topic, i), new(topic, "broker-a", i), Ct);
 
-        await received.HasAsync(4);
-        Assert.Equal(["0", "1", "2", "3"], received.Texts.Order());
+        await Received.HasAsync(4);
+        Assert.Equal(["0", "1", "2", "3"], Received.Texts.Order());
     }
 
     [Fact]
     public async Task A_pulling_consumer_says_when_it_is_ready()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await producer.SendAsync(Message(topic, "old"), Ct);
-        await cluster.ReadAsync(topic, 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await Producer.SendAsync(Message(topic, "old"), Ct);
+        await Cluster.ReadAsync(topic, 1);
         await using var consumer = await RocketMQLitePullConsumer.StartAsync(
             new()
             {
-                NameServers = cluster.NameServers,
+                NameServers = Cluster.NameServers,
                 Group = "lite",
                 Subscriptions = [topic],
                 ConsumeFromWhere = ConsumeFromWhere.NewOnly,
@@ -48,7 +43,7 @@ public sealed class AssignmentTests
             Ct);
 
         await consumer.WaitUntilAssignedAsync(Ct);
-        await producer.SendAsync(Message(topic, "new"), Ct);
+        await Producer.SendAsync(Message(topic, "new"), Ct);
 
         await foreach (var message in consumer.ReadAllAsync(Ct))
         {
@@ -128,25 +123,21 @@ public sealed class AssignmentTests
     [InlineData(false, "QueuesRevoked failed")]
     public async Task An_application_that_hangs_or_fails_in_an_event_stops_nothing(bool hangs, string logged)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        using var logs = new CollectedLogs();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var received = new Received();
+        var topic = await Cluster.TopicAsync();
         await using (var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with
+            Cluster.Consumer(topic) with
             {
-                LoggerFactory = logs,
+                LoggerFactory = Logs,
                 AssignmentTimeout = hangs ? TimeSpan.FromMilliseconds(100) : Eventually.Limit,
                 QueuesAssigned = (_, _) => hangs ? new(new TaskCompletionSource().Task) : ValueTask.CompletedTask,
                 QueuesRevoked = static (_, _) => throw new InvalidOperationException("a defect"),
             },
-            received.HandleAsync, Ct))
+            Received.HandleAsync, Ct))
         {
-            await producer.SendAsync(Message(topic, "1"), Ct);
-            await received.HasAsync(1);
+            await Producer.SendAsync(Message(topic, "1"), Ct);
+            await Received.HasAsync(1);
         }
 
-        Assert.True(logs.Contains(logged));
+        Assert.True(Logs.Contains(logged));
     }
 }

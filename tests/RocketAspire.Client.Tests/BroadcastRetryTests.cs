@@ -7,14 +7,13 @@ public sealed class BroadcastRetryTests : OnEmbeddedCluster
     [Fact]
     public async Task A_message_whose_handler_throws_comes_again_while_the_queue_continues()
     {
-        var options = await BroadcastAsync(Cluster, messages: 2);
-        var received = new Received();
+        var options = await BroadcastAsync(messages: 2);
 
         await using var consumer = await RocketMQConsumer.StartAsync(options with { Concurrency = 1 }, (message, _) =>
-            message is { QueueOffset: 0, ReconsumeTimes: 0 } ? throw new IOException("busy") : new(received.Add(message)), Ct);
+            message is { QueueOffset: 0, ReconsumeTimes: 0 } ? throw new IOException("busy") : new(Received.Add(message)), Ct);
 
-        await received.HasAsync(2);
-        Assert.Equal([(0, 1), (1, 0)], received.Messages.Select(static one => ((int)one.QueueOffset, one.ReconsumeTimes)).Order());
+        await Received.HasAsync(2);
+        Assert.Equal([(0, 1), (1, 0)], Received.Messages.Select(static one => ((int)one.QueueOffset, one.ReconsumeTimes)).Order());
     }
 
     [Theory]
@@ -23,9 +22,8 @@ public sealed class BroadcastRetryTests : OnEmbeddedCluster
     [InlineData(true, 2, 3)]
     public async Task A_message_is_dropped_with_a_warning_when_its_retries_are_used_up(bool isOrderly, int? limit, int expected)
     {
-        using var logs = new CollectedLogs();
-        var options = await BroadcastAsync(Cluster, messages: 1);
-        options = options with { Orderly = isOrderly, MaxReconsumeTimes = limit, LoggerFactory = logs };
+        var options = await BroadcastAsync(messages: 1);
+        options = options with { Orderly = isOrderly, MaxReconsumeTimes = limit, LoggerFactory = Logs };
         var calls = 0;
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, (_, _) =>
@@ -36,47 +34,44 @@ public sealed class BroadcastRetryTests : OnEmbeddedCluster
 
         await Eventually.TrueAsync("the end of the message", () => consumer.Queues.Any(static queue => queue.Progress == 1));
         Assert.Equal(expected, calls);
-        Assert.True(logs.Contains("no retry follows"));
+        Assert.True(Logs.Contains("no retry follows"));
     }
 
     [Fact]
     public async Task A_message_that_keeps_failing_holds_up_no_later_one()
     {
         const int Later = 2500; // More than PrefetchSpan.
-        var options = await BroadcastAsync(Cluster, messages: 1 + Later);
-        var received = new Received();
+        var options = await BroadcastAsync(messages: 1 + Later);
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
-            new(message.QueueOffset == 0 ? ConsumeResult.RetryLater : received.Add(message)), Ct);
+            new(message.QueueOffset == 0 ? ConsumeResult.RetryLater : Received.Add(message)), Ct);
 
-        await received.HasAsync(Later);
+        await Received.HasAsync(Later);
         Assert.Equal(0, Assert.Single(consumer.Queues).Progress);
     }
 
     [Fact]
     public async Task A_member_of_an_ordered_group_drops_a_message_after_the_limit_of_the_group()
     {
-        var options = await BroadcastAsync(Cluster, messages: 2);
+        var options = await BroadcastAsync(messages: 2);
         await Cluster.Admin.Groups.CreateOrUpdateAsync(
             new() { GroupName = options.Group, ConsumeMessageOrderly = true, RetryMaxTimes = 2 }, cancellationToken: Ct);
-        var received = new Received();
 
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
         {
-            var success = received.Add(message);
+            var success = Received.Add(message);
             return new(message.QueueOffset == 0 ? ConsumeResult.RetryAfter(TimeSpan.Zero) : success);
         }, Ct);
 
-        await received.HasAsync(4);
-        Assert.Equal([0, 0, 0, 1], received.Messages.Select(static one => one.QueueOffset));
+        await Received.HasAsync(4);
+        Assert.Equal([0, 0, 0, 1], Received.Messages.Select(static one => one.QueueOffset));
     }
 
-    private static async Task<RocketMQConsumerOptions> BroadcastAsync(EmbeddedCluster cluster, int messages)
+    private async Task<RocketMQConsumerOptions> BroadcastAsync( int messages)
     {
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
         foreach (var batch in Enumerable.Range(0, messages).Select(i => RocketMQMessage.Of(topic, i)).Chunk(500))
-            await producer.SendBatchAsync(batch, Ct);
-        return cluster.Consumer(topic) with { MessageModel = MessageModel.Broadcasting, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
+            await Producer.SendBatchAsync(batch, Ct);
+        return Cluster.Consumer(topic) with { MessageModel = MessageModel.Broadcasting, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
     }
 }

@@ -7,7 +7,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class BrokerCallTests
+public sealed class BrokerCallTests : OnStubCluster
 {
     private static readonly MessageQueue Queue = new("TopicA", "broker-a", 2);
 
@@ -18,10 +18,9 @@ public sealed class BrokerCallTests
     [InlineData(ResponseCode.FlushSlaveTimeout, SendStatus.FlushSlaveTimeout)]
     public async Task A_stored_message_says_how_safe_it_is(int code, SendStatus status)
     {
-        await using var cluster = new StubCluster();
         SendMessageRequestHeader? sent = null;
         byte[]? body = null;
-        var broker = await cluster.ServeAsync((RequestCode.SendMessageV2, request =>
+        var broker = await Cluster.ServeAsync((RequestCode.SendMessageV2, request =>
         {
             Assert.True(SendMessageRequestHeader.TryRead(request, out var header, out _));
             (sent, body) = (header, request.Body.ToArray());
@@ -30,7 +29,7 @@ public sealed class BrokerCallTests
             return answer;
         }
         ));
-        var sender = new MessageSender(cluster.Connect(broker), "group-x");
+        var sender = new MessageSender(Cluster.Connect(broker), "group-x");
 
         var result = await sender.SendAsync(broker, Queue, new()
         {
@@ -61,16 +60,15 @@ public sealed class BrokerCallTests
     [Fact]
     public async Task A_one_way_message_asks_for_no_answer()
     {
-        await using var cluster = new StubCluster();
         var arrived = new TaskCompletionSource<RemotingCommand>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var broker = await cluster.ServeAsync((RequestCode.SendMessageV2, request =>
+        var broker = await Cluster.ServeAsync((RequestCode.SendMessageV2, request =>
         {
             arrived.TrySetResult(request);
             return null;
         }
         ));
 
-        var id = await new MessageSender(cluster.Connect(broker)).SendOnewayAsync(
+        var id = await new MessageSender(Cluster.Connect(broker)).SendOnewayAsync(
             broker,
             Queue,
             new() { Topic = "TopicA", Body = "hello"u8.ToArray() },
@@ -86,13 +84,12 @@ public sealed class BrokerCallTests
     [Fact]
     public async Task A_refused_message_is_an_exception_with_code_and_reason()
     {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync(
+        var broker = await Cluster.ServeAsync(
             (RequestCode.SendMessageV2, static request => request.CreateResponse(ResponseCode.NoPermission, "the topic can't be written"))
         );
 
         var e = await Assert.ThrowsAsync<RocketMQResponseException>(() =>
-            new MessageSender(cluster.Connect(broker)).SendAsync(broker, Queue, new() { Topic = "TopicA", Body = new byte[1] }, Ct).AsTask()
+            new MessageSender(Cluster.Connect(broker)).SendAsync(broker, Queue, new() { Topic = "TopicA", Body = new byte[1] }, Ct).AsTask()
         );
 
         Assert.Equal((ResponseCode.NoPermission, broker), (e.Code, e.Address));
@@ -102,9 +99,8 @@ public sealed class BrokerCallTests
     [Fact]
     public async Task Messages_that_no_broker_takes_are_refused_before_they_are_sent()
     {
-        await using var cluster = new StubCluster();
         var broker = StubCluster.UnusedAddress();
-        var sender = new MessageSender(cluster.Connect(broker));
+        var sender = new MessageSender(Cluster.Connect(broker));
         RocketMQMessage[] wrong =
         [
             new() { Topic = "TopicA", Body = default },
@@ -123,16 +119,15 @@ public sealed class BrokerCallTests
     [Fact]
     public async Task A_pull_brings_messages_and_where_to_go_on()
     {
-        await using var cluster = new StubCluster();
         PullMessageRequestHeader? asked = null;
-        var broker = await cluster.ServeAsync((RequestCode.PullMessage, request =>
+        var broker = await Cluster.ServeAsync((RequestCode.PullMessage, request =>
         {
             Assert.True(RequestHeader.TryRead(request.ExtFields, out asked, out _));
             return Pulled(request, ResponseCode.Success, [.. Record(3, "a"), .. Record(4, "b")]);
         }
         ));
 
-        var result = await new MessagePuller(cluster.Connect(broker), "readers").PullAsync(
+        var result = await new MessagePuller(Cluster.Connect(broker), "readers").PullAsync(
             broker,
             "TopicA",
             2,
@@ -161,10 +156,9 @@ public sealed class BrokerCallTests
     [InlineData(ResponseCode.PullOffsetMoved, PullStatus.OffsetIllegal)]
     internal async Task A_pull_without_messages_says_why(int code, PullStatus status)
     {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync((RequestCode.PullMessage, request => Pulled(request, code, [])));
+        var broker = await Cluster.ServeAsync((RequestCode.PullMessage, request => Pulled(request, code, [])));
 
-        var result = await new MessagePuller(cluster.Connect(broker)).PullAsync(broker, "TopicA", 0, 0, cancellationToken: Ct);
+        var result = await new MessagePuller(Cluster.Connect(broker)).PullAsync(broker, "TopicA", 0, 0, cancellationToken: Ct);
 
         Assert.Equal((status, 5L, 0), (result.Status, result.NextBeginOffset, result.Messages.Count));
     }
@@ -172,13 +166,12 @@ public sealed class BrokerCallTests
     [Fact]
     public async Task Messages_that_are_cut_or_damaged_are_not_passed_over_in_silence()
     {
-        await using var cluster = new StubCluster();
         var good = Record(3, "a");
         byte[] cut = [.. good, .. Record(4, "b")[..^3]];
-        var broker = await cluster.ServeAsync((RequestCode.PullMessage, request => Pulled(request, ResponseCode.Success, cut)));
+        var broker = await Cluster.ServeAsync((RequestCode.PullMessage, request => Pulled(request, ResponseCode.Success, cut)));
 
         var e = await Assert.ThrowsAsync<RocketMQResponseException>(() =>
-            new MessagePuller(cluster.Connect(broker)).PullAsync(broker, "TopicA", 0, 0, cancellationToken: Ct).AsTask()
+            new MessagePuller(Cluster.Connect(broker)).PullAsync(broker, "TopicA", 0, 0, cancellationToken: Ct).AsTask()
         );
 
         Assert.Contains($"can't be read from byte {good.Length} on", e.Message);
@@ -194,16 +187,13 @@ public sealed class BrokerCallTests
     private static byte[] Record(long queueOffset, string body)
     {
         var host = new IPEndPoint(IPAddress.Loopback, 10911);
-        var record = new MessageRecord
+        return MessageRecordCodec.EncodeAll(new MessageRecord
         {
             Topic = "TopicA",
             BornHost = host,
             StoreHost = host,
             QueueOffset = queueOffset,
             Body = Encoding.UTF8.GetBytes(body),
-        };
-        var bytes = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, bytes);
-        return bytes;
+        });
     }
 }

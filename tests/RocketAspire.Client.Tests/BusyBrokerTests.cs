@@ -5,18 +5,17 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class BusyBrokerTests
+public sealed class BusyBrokerTests : OnScriptedCluster
 {
     [Fact]
     public async Task A_send_waits_for_a_busy_broker_unless_it_may_not_retry()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         var attempts = 0;
-        cluster["broker-a"].Script = (_, request, work) =>
+        Broker.Script = (_, request, work) =>
             request.Code == RequestCode.SendMessageV2 && Interlocked.Increment(ref attempts) <= 5
                 ? new(request.CreateResponse(ResponseCode.SystemBusy, "[TIMEOUT_CLEAN_QUEUE]broker busy"))
                 : work();
-        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
+        var options = Cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
         var message = new RocketMQMessage(ScriptedCluster.Topic, new byte[1]);
         await using var once = await RocketMQProducer.StartAsync(options with { MaxRetries = 0 }, Ct);
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
@@ -30,15 +29,14 @@ public sealed class BusyBrokerTests
     [Fact]
     public async Task A_leader_of_4_9_that_waits_for_its_followers_may_have_stored_each_attempt()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        cluster["broker-a"].Script = static (_, request, work) => request.Code == RequestCode.SendMessageV2
+        Broker.Script = static (_, request, work) => request.Code == RequestCode.SendMessageV2
             ? new(request.CreateResponse(ResponseCode.SystemError, "[PC_SYNCHRONIZED]broker busy"))
             : work();
-        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
+        var options = Cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
         var failure = await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(ScriptedCluster.Topic, 1, Ct));
-        Assert.Equal((3, true), (cluster["broker-a"].Count(RequestCode.SendMessageV2), failure.MayBeStored));
+        Assert.Equal((3, true), (Broker.Count(RequestCode.SendMessageV2), failure.MayBeStored));
     }
 
     [Theory]
@@ -46,14 +44,13 @@ public sealed class BusyBrokerTests
     [InlineData(ResponseCode.MessageIllegal)]
     public async Task A_refusal_of_the_pipelines_second_try_says_that_the_first_may_have_stored_the_message(int refusal)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         var attempts = 0;
-        cluster["broker-a"].Script = (_, request, work) => request.Code != RequestCode.SendMessageV2 ? work()
+        Broker.Script = (_, request, work) => request.Code != RequestCode.SendMessageV2 ? work()
             : Interlocked.Increment(ref attempts) == 1
                 ? new(request.CreateResponse(ResponseCode.SystemError, "[PC_SYNCHRONIZED]broker busy"))
                 : new(request.CreateResponse(refusal, "[TIMEOUT_CLEAN_QUEUE]broker busy"));
         var twice = new ResiliencePipelineBuilder().AddRetry(new() { MaxRetryAttempts = 1, Delay = TimeSpan.Zero }).Build();
-        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, MaxRetries = 0, SendPipeline = twice };
+        var options = Cluster.Producer() with { SendTimeout = Eventually.Limit, MaxRetries = 0, SendPipeline = twice };
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
         var first = await Assert.ThrowsAnyAsync<RocketMQException>(async () => await producer.SendAsync(ScriptedCluster.Topic, 1, Ct));
@@ -65,9 +62,8 @@ public sealed class BusyBrokerTests
     [Fact]
     public async Task A_refusal_after_a_try_that_the_pipeline_cancelled_says_that_the_message_may_be_stored()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         using var firstTry = new CancellationTokenSource();
-        cluster["broker-a"].Script = (_, request, work) =>
+        Broker.Script = (_, request, work) =>
         {
             if (request.Code != RequestCode.SendMessageV2) return work();
             if (firstTry.IsCancellationRequested) return new(request.CreateResponse(ResponseCode.MessageIllegal, "too large"));
@@ -75,7 +71,7 @@ public sealed class BusyBrokerTests
             return default;
         };
         var pipeline = new ResiliencePipelineBuilder().AddStrategy(_ => new CancelledOnce(firstTry.Token)).Build();
-        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
+        var options = Cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
         await using var producer = await RocketMQProducer.StartAsync(options with { SendPipeline = pipeline }, Ct);
 
         var send = producer.SendAsync(ScriptedCluster.Topic, 1, Ct).AsTask();

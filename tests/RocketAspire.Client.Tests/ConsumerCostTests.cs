@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>The requests of starts, stops and outages with many groups, queues and topics.</summary>
-public sealed class ConsumerCostTests
+public sealed class ConsumerCostTests() : OnScriptedCluster(Queues)
 {
     private const int Queues = 50;
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
@@ -42,51 +42,45 @@ public sealed class ConsumerCostTests
     [Fact]
     public async Task A_stop_stores_only_the_queues_that_have_changed()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
-        var broker = cluster["broker-a"];
-        await using var consumer = await CommittedAsync(cluster);
-        broker.Content.Store(7, "b", "unfinished");
+        await using var consumer = await CommittedAsync(Cluster);
+        Broker.Content.Store(7, "b", "unfinished");
         await ReadAsync(consumer, 2, commits: false);
-        broker.Requests.Clear();
+        Broker.Requests.Clear();
 
         await consumer.DisposeAsync();
 
-        var visits = broker.Requests.Where(static one => one.Code is RequestCode.UpdateConsumerOffset or RequestCode.QueryConsumerOffset);
+        var visits = Broker.Requests.Where(static one => one.Code is RequestCode.UpdateConsumerOffset or RequestCode.QueryConsumerOffset);
         Assert.All(visits, static request => Assert.Equal("7", request.ExtFields["queueId"]));
-        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(broker));
+        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(Broker));
     }
 
     [Fact]
     public async Task A_stop_stores_the_unchanged_queues_too_after_the_broker_has_restarted()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
-        var broker = cluster["broker-a"];
-        await using var consumer = await CommittedAsync(cluster);
-        await broker.StopAsync();
-        broker.Content.LoseProgress();
-        await broker.StartAgainAsync();
-        broker.Content.Store(7, "b", "unfinished");
+        await using var consumer = await CommittedAsync(Cluster);
+        await Broker.StopAsync();
+        Broker.Content.LoseProgress();
+        await Broker.StartAgainAsync();
+        Broker.Content.Store(7, "b", "unfinished");
         await ReadAsync(consumer, 2, commits: false);
 
         await consumer.DisposeAsync();
 
-        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(broker));
+        Assert.Equal(Enumerable.Range(0, Queues).Select(static queue => queue == 7 ? 2L : 1), ProgressAt(Broker));
     }
 
     [Fact]
     public async Task The_periodic_save_restores_the_lost_offsets_of_idle_queues()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, Queues, "broker-a");
-        var broker = cluster["broker-a"];
-        for (var queue = 0; queue < Queues; queue++) broker.Content.Store(queue, "a");
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), new Received().HandleAsync, Ct);
-        await Eventually.TrueAsync("the offsets", () => ProgressAt(broker).All(static offset => offset == 1));
-        broker.Requests.Clear();
-        await Eventually.TrueAsync("two more saves", () => broker.Count(RequestCode.QueryConsumerOffset) > 2 * Queues);
+        for (var queue = 0; queue < Queues; queue++) Broker.Content.Store(queue, "a");
+        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(), new Received().HandleAsync, Ct);
+        await Eventually.TrueAsync("the offsets", () => ProgressAt(Broker).All(static offset => offset == 1));
+        Broker.Requests.Clear();
+        await Eventually.TrueAsync("two more saves", () => Broker.Count(RequestCode.QueryConsumerOffset) > 2 * Queues);
 
-        broker.Content.LoseProgress();
+        Broker.Content.LoseProgress();
 
-        await Eventually.TrueAsync("the offsets again", () => ProgressAt(broker).All(static offset => offset == 1));
+        await Eventually.TrueAsync("the offsets again", () => ProgressAt(Broker).All(static offset => offset == 1));
     }
 
     /// <summary>Returns a consumer that has read and committed one message in each queue, and that saves nothing by the clock.</summary>

@@ -10,26 +10,24 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>What must not hold a consumer up: an operator's request, a broker that doesn't answer, a log that fails.</summary>
-public sealed class ConsumerFaultTests
+public sealed class ConsumerFaultTests : OnScriptedCluster
 {
     [Fact]
     public async Task A_message_that_an_operator_sends_to_the_handler_does_not_block_its_connection()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         using var open = new ManualResetEventSlim();
         var entered = new TaskCompletionSource();
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), (_, _) =>
+        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(), (_, _) =>
         {
             entered.SetResult();
             open.Wait(Eventually.LongestHold, Ct);
             return new(ConsumeResult.Success);
         }, Ct);
-        var connection = cluster["broker-a"].ConnectionsOf(consumer.Client.ClientId).First();
+        var connection = Broker.ConnectionsOf(consumer.Client.ClientId).First();
         var header = new ConsumeMessageDirectlyRequestHeader("consumers", consumer.Client.ClientId, "id", "broker-a").ToExtFields();
         var host = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1);
         var record = new MessageRecord { Topic = ScriptedCluster.Topic, Body = new byte[1], BornHost = host, StoreHost = host };
-        var body = new byte[MessageRecordCodec.Measure(record)];
-        MessageRecordCodec.Encode(record, body);
+        var body = MessageRecordCodec.EncodeAll(record);
 
         var direct = connection.InvokeAsync(
             RemotingCommand.CreateRequest(RequestCode.ConsumeMessageDirectly, header, body), TimeSpan.FromMinutes(5), Ct).AsTask();
@@ -71,9 +69,8 @@ public sealed class ConsumerFaultTests
     [InlineData(true)]
     public async Task A_log_and_an_observer_that_fail_cost_no_message(bool orderly)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var (received, tries) = (new Received(), 0);
-        var options = cluster.Consumer() with
+        var tries = 0;
+        var options = Cluster.Consumer() with
         {
             Orderly = orderly,
             LoggerFactory = FailingLogs(),
@@ -82,23 +79,22 @@ public sealed class ConsumerFaultTests
         };
         var consumer = await RocketMQConsumer.StartAsync(options, (message, token) =>
             Received.Text(message) == "bad" && Interlocked.Increment(ref tries) == 1
-                ? throw new InvalidOperationException("no good") : received.HandleAsync(message, token), Ct);
+                ? throw new InvalidOperationException("no good") : Received.HandleAsync(message, token), Ct);
 
-        cluster["broker-a"].Content.Store(0, "a", "bad", "b");
+        Broker.Content.Store(0, "a", "bad", "b");
 
-        await received.HasAsync(3);
-        Assert.Equal(["a", "b", "bad"], received.Texts.Order());
-        await Eventually.TrueAsync("progress at the end", () => cluster["broker-a"].Content.Progress("consumers", 0) == 3);
+        await Received.HasAsync(3);
+        Assert.Equal(["a", "b", "bad"], Received.Texts.Order());
+        await Eventually.TrueAsync("progress at the end", () => Broker.Content.Progress("consumers", 0) == 3);
         await consumer.DisposeAsync();
-        Assert.True(cluster["broker-a"].Count(RequestCode.UnregisterClient) > 0);
+        Assert.True(Broker.Count(RequestCode.UnregisterClient) > 0);
     }
 
     [Fact]
     public async Task A_log_and_an_observer_that_fail_leave_a_stored_message_acknowledged()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with { LoggerFactory = FailingLogs(), Observers = [new FailingObserver()] }, Ct);
+            Cluster.Producer() with { LoggerFactory = FailingLogs(), Observers = [new FailingObserver()] }, Ct);
 
         Assert.True((await producer.SendAsync(new RocketMQMessage(ScriptedCluster.Topic, new byte[1]), Ct)).IsAcknowledged);
     }

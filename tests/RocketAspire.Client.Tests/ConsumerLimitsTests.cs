@@ -10,13 +10,12 @@ public sealed class ConsumerLimitsTests : OnEmbeddedCluster
         var topic = await Cluster.TopicAsync(queues: 1);
         await FillAsync(Cluster, topic, queues: 1, messages: 300, bytes: 1);
         using var gate = new SemaphoreSlim(0);
-        var received = new Received();
         await using var consumer = await RocketMQConsumer.StartAsync(
             Cluster.Consumer(topic) with { PrefetchCount = 20, PullBatchSize = 10, Concurrency = 1 },
             async (message, token) =>
             {
                 await gate.WaitAsync(token);
-                return received.Add(message);
+                return Received.Add(message);
             },
             Ct);
 
@@ -24,12 +23,12 @@ public sealed class ConsumerLimitsTests : OnEmbeddedCluster
         for (var i = 1; i <= 60; i++)
         {
             gate.Release();
-            await received.HasAsync(i);
+            await Received.HasAsync(i);
             most = Math.Max(most, consumer.Queues.Max(static queue => queue.Cached.Count));
         }
 
         gate.Release(300);
-        await received.HasAsync(300);
+        await Received.HasAsync(300);
         Assert.InRange(most, 10, 29);
     }
 
@@ -38,23 +37,16 @@ public sealed class ConsumerLimitsTests : OnEmbeddedCluster
     {
         var topic = await Cluster.TopicAsync(queues: 8);
         await FillAsync(Cluster, topic, queues: 8, messages: 15, bytes: 10_000);
-        var gate = new TaskCompletionSource();
-        var received = new Received();
+        var handler = new HeldHandler(Received);
         await using var consumer = await RocketMQConsumer.StartAsync(
-            Cluster.Consumer(topic) with { TotalPrefetchBytes = 200_000, PullBatchSize = 5, Concurrency = 2 },
-            async (message, token) =>
-            {
-                await gate.Task.WaitAsync(token);
-                return received.Add(message);
-            },
-            Ct);
+            Cluster.Consumer(topic) with { TotalPrefetchBytes = 200_000, PullBatchSize = 5, Concurrency = 2 }, handler.HandleAsync, Ct);
 
         await Eventually.TrueAsync("messages of each queue", () => Full().Count == 8);
         // The limit, and one pull of each queue.
         Assert.InRange(Full().Sum(static queue => queue.Cached.Bytes), 200_000, 200_000 + 8 * 5 * 11_000);
-        gate.SetResult();
-        await received.HasAsync(120);
-        Assert.Equal(120, received.Messages.Select(static message => message.MessageId).Distinct().Count());
+        handler.Release();
+        await Received.HasAsync(120);
+        Assert.Equal(120, Received.Messages.Select(static message => message.MessageId).Distinct().Count());
 
         List<Consuming.ConsumerQueue> Full() => [.. consumer.Queues.Where(static queue => queue.Cached.Count > 0)];
     }
@@ -63,8 +55,6 @@ public sealed class ConsumerLimitsTests : OnEmbeddedCluster
     public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        var received = new Received();
         var never = new TaskCompletionSource();
         var stuck = 0;
         var options = Cluster.Consumer(topic) with
@@ -77,16 +67,16 @@ public sealed class ConsumerLimitsTests : OnEmbeddedCluster
             async (message, _) =>
             {
                 if (Received.Text(message) == "stuck" && Interlocked.Increment(ref stuck) <= 2) await never.Task;
-                return received.Add(message);
+                return Received.Add(message);
             },
             Ct
         );
 
-        await producer.SendAsync(Message(topic, "stuck"), Ct);
-        for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
+        await Producer.SendAsync(Message(topic, "stuck"), Ct);
+        for (var i = 0; i < 20; i++) await Producer.SendAsync(Message(topic, i), Ct);
 
         // It comes again, twice, and the queue's progress goes past it.
-        await received.HasAsync(21);
+        await Received.HasAsync(21);
         await consumer.DisposeAsync().AsTask().SoonAsync();
         Assert.Equal(21, await Cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
         never.SetResult();

@@ -8,29 +8,27 @@ public sealed class ConsumerPauseTests : OnEmbeddedCluster
     public async Task A_paused_topic_also_keeps_its_retries_and_others_continue()
     {
         var (orders, news) = (await Cluster.TopicAsync(queues: 1), await Cluster.TopicAsync(queues: 1));
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        var received = new Received();
         var isDown = true;
         RocketMQConsumer? self = null;
         await using var consumer = self = await RocketMQConsumer.StartAsync(
             Cluster.Consumer(orders) with { Subscriptions = [orders, news] },
             (message, _) =>
             {
-                received.Add(message);
+                Received.Add(message);
                 if (message.Topic != orders || !Volatile.Read(ref isDown)) return new(ConsumeResult.Success);
                 // Both topics go on to retry in the queue of the group's retry topic.
                 Volatile.Read(ref self)?.PauseTopics(orders);
                 return new(ConsumeResult.RetryLater);
             },
             Ct);
-        await producer.SendAsync(Message(orders, "order"), Ct);
+        await Producer.SendAsync(Message(orders, "order"), Ct);
         await Eventually.TrueAsync("the retry to wait", () => consumer.Queues.Any(static queue =>
             queue.Queue.Topic.StartsWith("%RETRY%", StringComparison.Ordinal) && queue.Cached.Count == 1));
-        var deliveries = received.Count;
+        var deliveries = Received.Count;
 
-        await producer.SendAsync(Message(news, "news"), Ct);
-        await Eventually.TrueAsync("the other topic's message", () => received.Texts.Contains("news"));
-        Assert.Equal(deliveries + 1, received.Count);
+        await Producer.SendAsync(Message(news, "news"), Ct);
+        await Eventually.TrueAsync("the other topic's message", () => Received.Texts.Contains("news"));
+        Assert.Equal(deliveries + 1, Received.Count);
         Assert.False(consumer.IsPaused);
         Assert.Equal([orders], consumer.PausedQueues.Select(static queue => queue.Topic));
 
@@ -39,29 +37,27 @@ public sealed class ConsumerPauseTests : OnEmbeddedCluster
         consumer.Resume();
         Assert.Single(consumer.PausedQueues);
         consumer.ResumeTopics(orders);
-        await received.HasAsync(deliveries + 2);
-        Assert.Equal("order", received.Texts[^1]);
+        await Received.HasAsync(deliveries + 2);
+        Assert.Equal("order", Received.Texts[^1]);
     }
 
     [Fact]
     public async Task A_single_queue_can_be_paused_before_it_is_assigned()
     {
         var topic = $"Later-{Guid.NewGuid():N}";
-        var received = new Received();
-        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(topic), received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(Cluster.Consumer(topic), Received.HandleAsync, Ct);
         var queue = new MessageQueue(topic, "broker-a", 1);
         consumer.PauseQueues(queue);
         // With the route of a topic that its first message creates, the producer would start its turn anew and fill the queues unevenly.
         await Cluster.TopicAsync(topic: topic);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        for (var i = 0; i < 8; i++) await producer.SendAsync(Message(topic, i), Ct);
+        for (var i = 0; i < 8; i++) await Producer.SendAsync(Message(topic, i), Ct);
 
-        await received.HasAsync(6);
+        await Received.HasAsync(6);
         await Eventually.TrueAsync("the paused queue", () => consumer.PausedQueues.Contains(queue));
-        Assert.DoesNotContain(received.Messages, message => message.Queue == queue);
+        Assert.DoesNotContain(Received.Messages, message => message.Queue == queue);
 
         consumer.ResumeQueues(queue);
-        await received.HasAsync(8);
-        Assert.Equal(2, received.Messages.Count(message => message.Queue == queue));
+        await Received.HasAsync(8);
+        Assert.Equal(2, Received.Messages.Count(message => message.Queue == queue));
     }
 }

@@ -1,34 +1,27 @@
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Where consumers begin when what they were told of a queue isn't there, or isn't true any more.</summary>
-public sealed class ConsumerStartTests
+public sealed class ConsumerStartTests : OnEmbeddedCluster
 {
-    private readonly Received _received = new();
-
     [Fact]
     public async Task A_missing_topic_is_reported_once_and_waited_for()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        using var logs = new CollectedLogs();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer("Mistyped") with
+            Cluster.Consumer("Mistyped") with
             {
-                LoggerFactory = logs,
+                LoggerFactory = Logs,
             },
-            _received.HandleAsync,
+            Received.HandleAsync,
             Ct
         );
 
-        await Eventually.TrueAsync("a word about the topic", () => logs.Contains("Topic Mistyped doesn't exist"));
+        await Eventually.TrueAsync("a word about the topic", () => Logs.Contains("Topic Mistyped doesn't exist"));
 
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await producer.SendAsync(Message("Mistyped", "first"), Ct);
-        await Eventually.TrueAsync("its first message", () => _received.Texts.Contains("first"));
-        Assert.Single(logs.ToString().Split('\n'), static line => line.Contains("doesn't exist", StringComparison.Ordinal));
+        await Producer.SendAsync(Message("Mistyped", "first"), Ct);
+        await Eventually.TrueAsync("its first message", () => Received.Texts.Contains("first"));
+        Assert.Single(Logs.ToString().Split('\n'), static line => line.Contains("doesn't exist", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -37,26 +30,24 @@ public sealed class ConsumerStartTests
     public async Task A_consumer_that_stops_before_anything_came_misses_nothing_meanwhile(MessageModel model)
     {
         using var folder = new TemporaryFolder();
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await producer.SendAsync(Message(topic, "old"), Ct);
-        await cluster.ReadAsync(topic, 1);
-        var options = cluster.Consumer(topic) with
+        var topic = await Cluster.TopicAsync(queues: 1);
+        await Producer.SendAsync(Message(topic, "old"), Ct);
+        await Cluster.ReadAsync(topic, 1);
+        var options = Cluster.Consumer(topic) with
         {
             MessageModel = model,
             ConsumeFromWhere = ConsumeFromWhere.LastOffset,
             OffsetFile = folder["offsets.json"],
             PollTimeout = TimeSpan.FromMinutes(1),
         };
-        await using (var first = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct))
+        await using (var first = await RocketMQConsumer.StartAsync(options, Received.HandleAsync, Ct))
             await Eventually.TrueAsync("a pull that its broker holds", () => Pulled(first) > 0);
 
-        await producer.SendAsync(Message(topic, "meanwhile"), Ct);
-        await using var second = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct);
+        await Producer.SendAsync(Message(topic, "meanwhile"), Ct);
+        await using var second = await RocketMQConsumer.StartAsync(options, Received.HandleAsync, Ct);
 
-        await Eventually.TrueAsync("what was sent meanwhile", () => _received.Texts.Contains("meanwhile"));
-        Assert.Equal(_received.Count, _received.Texts.Distinct().Count());
+        await Eventually.TrueAsync("what was sent meanwhile", () => Received.Texts.Contains("meanwhile"));
+        Assert.Equal(Received.Count, Received.Texts.Distinct().Count());
 
         long Pulled(RocketMQConsumer consumer) =>
             consumer
@@ -70,28 +61,21 @@ public sealed class ConsumerStartTests
     [Fact]
     public async Task Progress_outside_of_a_queue_is_put_right()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = 0; i < 3; i++) await producer.SendAsync(Message(topic, i), Ct);
-        await cluster.ReadAsync(topic, 3);
-        var options = cluster.Consumer(topic) with { PersistInterval = TimeSpan.FromMilliseconds(100) };
-        await cluster.Admin.Groups.CreateOrUpdateAsync(new SubscriptionGroupConfig { GroupName = options.Group }, cancellationToken: Ct);
-        var progress = new UpdateConsumerOffsetRequestHeader(options.Group, topic, 0, 100).ToExtFields();
-        await cluster.Connection.DemandAsync(
-            cluster.Address(),
-            RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, progress),
-            Ct
-        );
+        var topic = await Cluster.TopicAsync(queues: 1);
+        for (var i = 0; i < 3; i++) await Producer.SendAsync(Message(topic, i), Ct);
+        await Cluster.ReadAsync(topic, 3);
+        var options = Cluster.Consumer(topic) with { PersistInterval = TimeSpan.FromMilliseconds(100) };
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new SubscriptionGroupConfig { GroupName = options.Group }, cancellationToken: Ct);
+        await Cluster.Admin.Groups.SetOffsetAsync(Cluster.Address(), topic, 0, options.Group, 100, Ct);
 
-        await using var consumer = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(options, Received.HandleAsync, Ct);
         await Eventually.TrueAsync("progress at the queue's end", async () =>
-            await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)) == 3
+            await Cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)) == 3
         );
-        await producer.SendAsync(Message(topic, "new"), Ct);
+        await Producer.SendAsync(Message(topic, "new"), Ct);
 
-        await _received.HasAsync(1);
-        Assert.Equal(["new"], _received.Texts);
+        await Received.HasAsync(1);
+        Assert.Equal(["new"], Received.Texts);
     }
 
     [Fact]
@@ -100,7 +84,7 @@ public sealed class ConsumerStartTests
         await using var cluster = await EmbeddedCluster.StartWithAsync("autoCreateTopicEnable=false");
         var topic = $"Later-{Guid.NewGuid():N}";
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), _received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic), Received.HandleAsync, Ct);
 
         var e = await Assert.ThrowsAsync<RocketMQTopicNotFoundException>(() => producer.SendAsync(Message(topic, "early"), Ct).AsTask());
         Assert.Contains(topic, e.Message);
@@ -118,7 +102,7 @@ public sealed class ConsumerStartTests
             }
         });
 
-        await _received.HasAsync(1);
-        Assert.Equal(["there"], _received.Texts);
+        await Received.HasAsync(1);
+        Assert.Equal(["there"], Received.Texts);
     }
 }

@@ -9,40 +9,36 @@ public sealed class ConsumerTests : OnEmbeddedCluster
     public async Task In_order_a_failure_holds_up_its_queue_only()
     {
         var topic = await Cluster.TopicAsync(queues: 2);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var options = Cluster.Consumer(topic) with { Orderly = true, SuspendTime = TimeSpan.FromMilliseconds(100) };
         foreach (var i in Enumerable.Range(0, 10))
         {
-            await producer.SendAsync(Message(topic, i), new(topic, "broker-a", 0), Ct);
-            await producer.SendAsync(Message(topic, 100 + i), new(topic, "broker-a", 1), Ct);
+            await Producer.SendAsync(Message(topic, i), new(topic, "broker-a", 0), Ct);
+            await Producer.SendAsync(Message(topic, 100 + i), new(topic, "broker-a", 1), Ct);
         }
 
-        var received = new Received();
         var (calls, mayPass) = (0, false);
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
         {
             if (Received.Text(message) == "3") Interlocked.Increment(ref calls);
             if (Received.Text(message) == "3" && !Volatile.Read(ref mayPass)) return new(ConsumeResult.Suspend);
             if (Received.Text(message) == "5" && message.ReconsumeTimes == 0) throw new InvalidOperationException("first time");
-            return received.HandleAsync(message, default);
+            return Received.HandleAsync(message, default);
         }, Ct);
 
-        await received.HasAsync(13);
+        await Received.HasAsync(13);
         await Eventually.TrueAsync("a second attempt", () => Volatile.Read(ref calls) > 1);
         Volatile.Write(ref mayPass, true);
 
-        await received.HasAsync(20);
-        Assert.Equal(Enumerable.Range(0, 10), received.Texts.Select(int.Parse).Where(static i => i < 100));
-        Assert.Equal(Enumerable.Range(100, 10), received.Texts.Select(int.Parse).Where(static i => i >= 100));
+        await Received.HasAsync(20);
+        Assert.Equal(Enumerable.Range(0, 10), Received.Texts.Select(int.Parse).Where(static i => i < 100));
+        Assert.Equal(Enumerable.Range(100, 10), Received.Texts.Select(int.Parse).Where(static i => i >= 100));
     }
 
     [Fact]
     public async Task Order_holds_while_members_come_and_go()
     {
         var topic = await Cluster.TopicAsync(queues: 4);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
         var options = Cluster.Consumer(topic) with { Orderly = true };
-        var received = new Received();
         var running = new ConcurrentDictionary<int, int>();
         var together = 0;
 
@@ -50,7 +46,7 @@ public sealed class ConsumerTests : OnEmbeddedCluster
         {
             if (running.AddOrUpdate(message.Queue.QueueId, 1, static (_, n) => n + 1) > 1) Interlocked.Increment(ref together);
             await TestClock.DelayAsync(TimeSpan.FromMilliseconds(2));
-            received.Add(message);
+            Received.Add(message);
             running.AddOrUpdate(message.Queue.QueueId, 0, static (_, n) => n - 1);
             return ConsumeResult.Success;
         }
@@ -58,7 +54,7 @@ public sealed class ConsumerTests : OnEmbeddedCluster
         await using var first = await RocketMQConsumer.StartAsync(options, HandleAsync, Ct);
         for (var i = 0; i < 160; i++)
         {
-            await producer.SendAsync(Message(topic, i) with { ShardingKey = $"{i % 7}" }, Ct);
+            await Producer.SendAsync(Message(topic, i) with { ShardingKey = $"{i % 7}" }, Ct);
             if (i == 60)
             {
                 await using var second = await RocketMQConsumer.StartAsync(options, HandleAsync, Ct);
@@ -66,11 +62,11 @@ public sealed class ConsumerTests : OnEmbeddedCluster
             }
         }
 
-        await Eventually.TrueAsync("all of them", () => received.Texts.Distinct().Count() == 160);
+        await Eventually.TrueAsync("all of them", () => Received.Texts.Distinct().Count() == 160);
         Assert.Equal(0, together);
         foreach (var key in Enumerable.Range(0, 7))
         {
-            var numbers = received.Texts.Select(int.Parse).Where(i => i % 7 == key).Distinct().ToList();
+            var numbers = Received.Texts.Select(int.Parse).Where(i => i % 7 == key).Distinct().ToList();
             Assert.Equal(numbers.Order(), numbers);
         }
     }
@@ -92,14 +88,12 @@ public sealed class ConsumerTests : OnEmbeddedCluster
     public async Task A_broadcasting_consumer_logs_the_dead_letter_that_it_drops(bool isOrderly)
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        var sent = await producer.SendAsync(Message(topic, 1), Ct);
-        using var logs = new CollectedLogs();
+        var sent = await Producer.SendAsync(Message(topic, 1), Ct);
         var options = Cluster.Consumer(topic, "all") with { MessageModel = MessageModel.Broadcasting, Orderly = isOrderly };
 
         await using var consumer = await RocketMQConsumer.StartAsync(
-            options with { LoggerFactory = logs }, static (_, _) => new(ConsumeResult.DeadLetter), Ct);
+            options with { LoggerFactory = Logs }, static (_, _) => new(ConsumeResult.DeadLetter), Ct);
 
-        await Eventually.TrueAsync("a warning", () => logs.Contains($"The handler failed for message {sent.MessageId}"));
+        await Eventually.TrueAsync("a warning", () => Logs.Contains($"The handler failed for message {sent.MessageId}"));
     }
 }

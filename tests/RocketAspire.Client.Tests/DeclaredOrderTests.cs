@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
 using RocketAspire.Client.Tests.Popping;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -8,34 +7,26 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>A member without a setting consumes in order when a broker lists its group as ordered.</summary>
-public sealed class DeclaredOrderTests : IAsyncLifetime
+public sealed class DeclaredOrderTests : OnEmbeddedCluster
 {
     private const string Topic = "Orders";
     private const string Group = "parcels";
     private const string Follows = "is declared as ordered, so this member consumes in order";
 
-    private readonly CollectedLogs _logs = new();
     private readonly ConcurrentQueue<string> _calls = [];
-    private EmbeddedCluster _cluster = null!;
     private int _questions;
 
-    private RocketMQConsumerOptions Options => _cluster.Consumer(Topic, Group) with
+    private RocketMQConsumerOptions Options => Cluster.Consumer(Topic, Group) with
     {
         SuspendTime = TimeSpan.FromMilliseconds(20),
         RebalanceInterval = TimeSpan.FromMilliseconds(200),
-        LoggerFactory = _logs,
+        LoggerFactory = Logs,
     };
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        _cluster = await EmbeddedCluster.StartAsync();
-        await _cluster.TopicAsync(1, Topic);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _cluster.DisposeAsync();
-        _logs.Dispose();
+        await base.InitializeAsync();
+        await Cluster.TopicAsync(1, Topic);
     }
 
     [Theory]
@@ -49,7 +40,7 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await using var consumer = await StartAsync(Options with { Pop = pops });
 
         await CalledAsync("a", "bad", "bad", "bad", "b");
-        Assert.Equal("bad", Received.Text(Assert.Single(await _cluster.ReadAsync(TopicNames.Dlq(Group), 1))));
+        Assert.Equal("bad", Received.Text(Assert.Single(await Cluster.ReadAsync(TopicNames.Dlq(Group), 1))));
     }
 
     [Fact]
@@ -73,7 +64,7 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await DeclareAsync();
         await SendAsync("a", "b");
         await using var receiver = await RocketMQReceiver.StartAsync(
-            new() { NameServers = _cluster.NameServers, Group = Group, Subscriptions = [Topic] }, Ct);
+            new() { NameServers = Cluster.NameServers, Group = Group, Subscriptions = [Topic] }, Ct);
 
         var first = Assert.Single(await receiver.ReceiveAsync(1, Eventually.Limit, Ct));
         Assert.Empty(await receiver.ReceiveAsync(1, TimeSpan.Zero, Ct));
@@ -91,7 +82,7 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await using var consumer = await StartAsync(Options with { Orderly = false, Concurrency = 1 });
 
         await CalledAsync("bad", "b");
-        Assert.False(_logs.Contains(Follows));
+        Assert.False(Logs.Contains(Follows));
     }
 
     [Theory]
@@ -104,7 +95,7 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await CalledAsync("a");
 
         await DeclareAsync();
-        await Eventually.TrueAsync("the change", () => _logs.Contains(Follows), Eventually.LongestHold);
+        await Eventually.TrueAsync("the change", () => Logs.Contains(Follows), Eventually.LongestHold);
         await Eventually.TrueAsync("ordered queues", () => consumer.Queues.All(static queue => queue.IsOrdered));
         await SendAsync("bad", "b");
 
@@ -136,10 +127,10 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await using var consumer = await StartAsync(await RelayedAsync(_ => code));
 
         await CalledAsync("a");
-        await consumer.SubscribeAsync(await _cluster.TopicAsync(1), Ct);
+        await consumer.SubscribeAsync(await Cluster.TopicAsync(1), Ct);
         await consumer.WaitUntilAssignedAsync(Ct);
         Assert.Equal(1, _questions);
-        Assert.Empty(_logs.Warnings);
+        Assert.Empty(Logs.Warnings);
     }
 
     [Fact]
@@ -165,19 +156,18 @@ public sealed class DeclaredOrderTests : IAsyncLifetime
         await CalledAsync("a");
     }
 
-    private async Task DeclareAsync() => await _cluster.Admin.Groups.CreateOrUpdateAsync(
+    private async Task DeclareAsync() => await Cluster.Admin.Groups.CreateOrUpdateAsync(
         new() { GroupName = Group, ConsumeMessageOrderly = true, RetryMaxTimes = 2 }, cancellationToken: Ct);
 
     private async Task SendAsync(params string[] texts)
     {
-        await using var producer = await RocketMQProducer.StartAsync(_cluster.Producer(), Ct);
-        foreach (var text in texts) await producer.SendAsync(new RocketMQMessage(Topic, Encoding.UTF8.GetBytes(text)), Ct);
+        foreach (var text in texts) await Producer.SendAsync(Message(Topic, text), Ct);
     }
 
     /// <param name="refusal">Gets the number of a question about the group. Null lets the broker answer.</param>
     private async Task<RocketMQConsumerOptions> RelayedAsync(Func<int, int?> refusal) => Options with
     {
-        NameServers = await _cluster.RelayAsync(async (request, forward) =>
+        NameServers = await Cluster.RelayAsync(async (request, forward) =>
         {
             if (request.Code != RequestCode.GetSubscriptiongroupConfig) return await forward();
             return refusal(Interlocked.Increment(ref _questions)) is { } code ? request.CreateResponse(code) : await forward();

@@ -3,7 +3,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class InterceptorTests
+public sealed class InterceptorTests : OnEmbeddedCluster
 {
     private const string Header = "tenant";
 
@@ -12,13 +12,12 @@ public sealed class InterceptorTests
     [Fact]
     public async Task A_tenant_travels_with_messages_batches_and_retries()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with { Interceptors = [new TenantInterceptor()] }, Ct);
+            Cluster.Producer() with { Interceptors = [new TenantInterceptor()] }, Ct);
         var seen = new ConcurrentQueue<string>();
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { Interceptors = [new TenantInterceptor()] },
+            Cluster.Consumer(topic) with { Interceptors = [new TenantInterceptor()] },
             async (message, _) =>
             {
                 await Task.Yield();
@@ -41,11 +40,10 @@ public sealed class InterceptorTests
     [Fact]
     public async Task Interceptors_enclose_each_other_and_learn_the_outcome()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
+        var topic = await Cluster.TopicAsync(queues: 1);
         var calls = new ConcurrentQueue<string>();
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with
+            Cluster.Producer() with
             {
                 Interceptors = [new Recorder("a", calls), new Recorder("b", calls)],
                 MaxRetries = 0,
@@ -53,7 +51,7 @@ public sealed class InterceptorTests
             },
             Ct);
         var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { Interceptors = [new Recorder("c", calls), new Recorder("d", calls)], MaxReconsumeTimes = 0 },
+            Cluster.Consumer(topic) with { Interceptors = [new Recorder("c", calls), new Recorder("d", calls)], MaxReconsumeTimes = 0 },
             static (_, _) => throw new InvalidOperationException("a defect"), Ct);
 
         await producer.SendAsync(Message(topic, 1), Ct);
@@ -66,7 +64,7 @@ public sealed class InterceptorTests
             calls.Where(static call => call[0] is 'c' or 'd'));
 
         calls.Clear();
-        await cluster.StopBrokerAsync("broker-a");
+        await Cluster.StopBrokerAsync("broker-a");
         await Assert.ThrowsAsync<RocketMQSendException>(() => producer.SendAsync(Message(topic, 2), Ct).AsTask());
         Assert.Equal(["a before", "b before", "b failed RocketMQSendException", "a failed RocketMQSendException"], calls);
     }
@@ -74,21 +72,19 @@ public sealed class InterceptorTests
     [Fact]
     public async Task An_interceptor_that_fails_loses_no_message()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        var received = new Received();
+        var topic = await Cluster.TopicAsync(queues: 1);
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with { Interceptors = [new FailingInterceptor(), new TenantInterceptor()] }, Ct);
+            Cluster.Producer() with { Interceptors = [new FailingInterceptor(), new TenantInterceptor()] }, Ct);
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { Interceptors = [new FailingInterceptor()] }, received.HandleAsync, Ct);
+            Cluster.Consumer(topic) with { Interceptors = [new FailingInterceptor()] }, Received.HandleAsync, Ct);
 
         Tenant.Value = "red";
         Assert.True((await producer.SendAsync(Message(topic, 1), Ct)).IsAcknowledged);
 
-        await received.HasAsync(1);
-        Assert.Equal("red", received.Messages.Single().Property(Header));
+        await Received.HasAsync(1);
+        Assert.Equal("red", Received.Messages.Single().Property(Header));
         await Eventually.TrueAsync("its end", () => consumer.Queues.All(static queue => queue.Cached.Count == 0));
-        Assert.Equal(1, received.Count);
+        Assert.Equal(1, Received.Count);
     }
 
     [Fact]

@@ -13,7 +13,8 @@ public sealed class LeaderChangeTests
         using var folder = new TemporaryFolder();
         var (asked, sentAway, reached) = (0, 0, 0);
         // Held, as pulls are while there is nothing new.
-        var leader = await cluster.ServeAsync(Begins, (RequestCode.PullMessage, _ => Count(ref asked, null)));
+        var leader = await cluster.ServeAsync(
+            (RequestCode.GetMinOffset, static request => request.Offset(0)), (RequestCode.PullMessage, _ => Count(ref asked, null)));
         var follower = await cluster.ServeAsync((RequestCode.PullMessage, request => Count(ref sentAway, SentAway(request))));
         var next = await cluster.ServeAsync((RequestCode.PullMessage, _ => Count(ref reached, null)));
         var nodes = new Dictionary<long, string> { [0] = leader, [1] = follower };
@@ -39,14 +40,6 @@ public sealed class LeaderChangeTests
         await Eventually.TrueAsync("a pull at the next leader", () => Volatile.Read(ref reached) > 0);
         Assert.InRange(Volatile.Read(ref sentAway), 1, 100);
     }
-
-    private static (int, Func<RemotingCommand, RemotingCommand?>) Begins => (RequestCode.GetMinOffset, request =>
-    {
-        var answer = request.CreateResponse(0);
-        answer.ExtFields["offset"] = "0";
-        return answer;
-    }
-    );
 
     private static RemotingCommand? Count(ref int number, RemotingCommand? answer)
     {

@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>A broker that still lists a stopped member leaves that member's queues unread.</summary>
-public sealed class LeavingTests
+public sealed class LeavingTests : OnScriptedCluster
 {
     // An unregistration that doesn't wait for the heartbeat arrives within this time.
     private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromSeconds(2);
@@ -14,42 +14,39 @@ public sealed class LeavingTests
     [Fact]
     public async Task A_slow_heartbeat_does_not_register_a_stopped_member_again()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        await using var client = ClientOf(cluster);
+        await using var client = ClientOf(Cluster);
         var consumer = await StartAsync(client, Ct);
         await consumer.WaitUntilAssignedAsync(Ct);
-        var (arrived, done) = DelayHeartbeat(cluster["broker-a"]);
+        var (arrived, done) = DelayHeartbeat(Broker);
         client.Heartbeats.SendSoon();
         await arrived;
 
         await consumer.DisposeAsync();
 
         await done;
-        Assert.Empty(cluster["broker-a"].Content.Members("consumers"));
+        Assert.Empty(Broker.Content.Members("consumers"));
     }
 
     [Fact]
     public async Task A_cancelled_start_leaves_the_group_although_its_client_stays_connected()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        await using var client = ClientOf(cluster);
+        await using var client = ClientOf(Cluster);
         var cancelled = new TaskCompletionSource();
-        var (arrived, done) = DelayHeartbeat(cluster["broker-a"], holdAllUntil: cancelled.Task);
+        var (arrived, done) = DelayHeartbeat(Broker, holdAllUntil: cancelled.Task);
 
         await StartAndCancelAsync(client, arrived);
         cancelled.SetResult();
 
         await done;
-        await Eventually.TrueAsync("a group without members", () => cluster["broker-a"].Content.Members("consumers").Count == 0);
+        await Eventually.TrueAsync("a group without members", () => Broker.Content.Members("consumers").Count == 0);
     }
 
     [Fact]
     public async Task A_start_after_a_cancelled_one_stays_in_the_group()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        await using var client = ClientOf(cluster);
-        var (broker, cancelled, restarted) = (cluster["broker-a"], new TaskCompletionSource(), new TaskCompletionSource());
-        var (arrived, done) = DelayHeartbeat(broker, holdAllUntil: cancelled.Task, holdFirstUntil: restarted.Task);
+        await using var client = ClientOf(Cluster);
+        var (cancelled, restarted) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (arrived, done) = DelayHeartbeat(Broker, holdAllUntil: cancelled.Task, holdFirstUntil: restarted.Task);
         await StartAndCancelAsync(client, arrived);
         cancelled.SetResult();
 
@@ -58,8 +55,8 @@ public sealed class LeavingTests
 
         await done;
         await client.Heartbeats.SendAsync(Ct);
-        Assert.Equal(0, broker.Count(RequestCode.UnregisterClient));
-        Assert.Equal([client.ClientId], broker.Content.Members("consumers"));
+        Assert.Equal(0, Broker.Count(RequestCode.UnregisterClient));
+        Assert.Equal([client.ClientId], Broker.Content.Members("consumers"));
     }
 
     private static RocketMQClient ClientOf(ScriptedCluster cluster) =>

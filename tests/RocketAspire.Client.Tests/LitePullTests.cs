@@ -1,4 +1,4 @@
-using System.Text;
+using RocketAspire.Client.Tests.Popping;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -14,13 +14,6 @@ public sealed class LitePullTests : OnEmbeddedCluster
         PollTimeout = TimeSpan.FromSeconds(5),
         RebalanceInterval = TimeSpan.FromSeconds(2),
     };
-
-    private static async Task SendAsync(EmbeddedCluster cluster, string topic, int first, int count, int queue = 0)
-    {
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        for (var i = first; i < first + count; i++)
-            await producer.SendAsync(new RocketMQMessage(topic, Encoding.UTF8.GetBytes($"{i}")), new(topic, "broker-a", queue), Ct);
-    }
 
     private static async Task<List<string>> TakeAsync(RocketMQLitePullConsumer consumer, int count)
     {
@@ -39,7 +32,7 @@ public sealed class LitePullTests : OnEmbeddedCluster
     public async Task Messages_come_as_a_sequence_and_the_next_start_goes_on_behind_them()
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        await SendAsync(Cluster, topic, 0, 10);
+        await Cluster.SendAsync(topic, Enumerable.Range(0, 10).Select(static i => $"{i}"));
 
         await using (var consumer = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "lite"), Ct))
             Assert.Equal(Enumerable.Range(0, 6).Select(static i => $"{i}"), await TakeAsync(consumer, 6));
@@ -54,7 +47,7 @@ public sealed class LitePullTests : OnEmbeddedCluster
     public async Task A_cancelled_reader_leaves_the_backlog_to_the_next_one()
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        await SendAsync(Cluster, topic, 0, 4);
+        await Cluster.SendAsync(topic, "0", "1", "2", "3");
         await using var consumer = await RocketMQLitePullConsumer.StartAsync(Options(Cluster, topic, "lite"), Ct);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         List<string> read = [];

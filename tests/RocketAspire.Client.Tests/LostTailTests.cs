@@ -131,20 +131,15 @@ public sealed class LostTailTests : IAsyncLifetime
         await HasProgressAsync(Read);
         var later = await ReplaceTailAsync(9, restores: false);
         owner.Name = "second";
-        var (entered, open) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var handler = new HeldHandler();
         await using var second = await RocketMQConsumer.StartAsync(
-            options with { InstanceName = "second", NameServers = _cluster.NameServers }, async (_, _) =>
-            {
-                entered.TrySetResult();
-                await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
-                return ConsumeResult.Success;
-            }, Ct);
-        await entered.Task.SoonAsync();
+            options with { InstanceName = "second", NameServers = _cluster.NameServers }, handler.HandleAsync, Ct);
+        await handler.Entered.SoonAsync();
 
         _relay.Restore();
         await Eventually.TrueAsync("the owner's release", () => !second.Assignment.Contains(Queue), Eventually.LongestHold);
         var readMeanwhile = _received.Count - Read;
-        open.SetResult();
+        handler.Release();
 
         await _received.HasAsync(Read + later.Count);
         Assert.Equal(0, readMeanwhile);

@@ -1,3 +1,4 @@
+using RocketAspire.Client.Tests.Popping;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -9,16 +10,15 @@ public sealed class MemberConflictTests : OnEmbeddedCluster
     public async Task Two_clients_with_one_instance_name_are_reported_as_an_error()
     {
         var topic = await Cluster.TopicAsync();
-        using var logs = new CollectedLogs();
         var often = TimeSpan.FromMilliseconds(200);
-        var options = Cluster.Consumer(topic) with { InstanceName = "worker", LoggerFactory = logs, RebalanceInterval = often };
+        var options = Cluster.Consumer(topic) with { InstanceName = "worker", LoggerFactory = Logs, RebalanceInterval = often };
         await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
         await Eventually.TrueAsync("queues", () => first.Assignment.Count > 1);
-        Assert.False(logs.Contains("its own InstanceName"));
+        Assert.False(Logs.Contains("its own InstanceName"));
 
         await using var second = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
 
-        await Eventually.TrueAsync("an error", () => logs.Contains("its own InstanceName"));
+        await Eventually.TrueAsync("an error", () => Logs.Contains("its own InstanceName"));
         Assert.Contains(first.Client.ClientId, (first.DuplicateId ?? second.DuplicateId)!);
     }
 
@@ -26,31 +26,22 @@ public sealed class MemberConflictTests : OnEmbeddedCluster
     public async Task Members_that_pop_with_different_subscriptions_are_warned()
     {
         var topic = await Cluster.TopicAsync();
-        using var logs = new CollectedLogs();
-        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, Pop = true };
+        var options = Cluster.Consumer(topic) with { LoggerFactory = Logs, Pop = true };
         await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
 
         var other = options with { Subscriptions = [TopicSubscription.Tags(topic, "b")] };
         await using var second = await RocketMQConsumer.StartAsync(other, static (_, _) => new(ConsumeResult.Success), Ct);
 
-        await Eventually.TrueAsync("a warning", () => logs.Contains("different subscriptions"));
+        await Eventually.TrueAsync("a warning", () => Logs.Contains("different subscriptions"));
     }
 
     [Fact]
     public async Task A_member_with_queues_is_warned_of_the_retries_that_pops_have_left()
     {
         var topic = await Cluster.TopicAsync();
-        using var logs = new CollectedLogs();
-        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, PersistInterval = TimeSpan.FromMilliseconds(20) };
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
-        var receiving = new RocketMQReceiverOptions
-        {
-            NameServers = options.NameServers,
-            Group = options.Group,
-            Subscriptions = [topic],
-            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-        };
+        var options = Cluster.Consumer(topic) with { LoggerFactory = Logs, PersistInterval = TimeSpan.FromMilliseconds(20) };
+        await Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        var receiving = Cluster.Receiving(topic) with { Group = options.Group, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
         await using (var receiver = await RocketMQReceiver.StartAsync(receiving, Ct))
         {
             await foreach (var message in receiver.ReadAllAsync(Ct))
@@ -61,28 +52,24 @@ public sealed class MemberConflictTests : OnEmbeddedCluster
         }
 
         // Otherwise the member could take the message from its queue.
-        var admin = new RocketMQAdmin(producer.Client.Connection);
-        await Eventually.TrueAsync("the retry", async () => (await admin.Topics.ListAsync(Ct)).Any(one =>
+        await Eventually.TrueAsync("the retry", async () => (await Cluster.Admin.Topics.ListAsync(Ct)).Any(one =>
             one.Name.StartsWith("%RETRY%", StringComparison.Ordinal) && one.Name.EndsWith(topic, StringComparison.Ordinal)));
         await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
 
-        await Eventually.TrueAsync("a warning", () => logs.Contains("has 1 unfinished messages of pop consumers"));
+        await Eventually.TrueAsync("a warning", () => Logs.Contains("has 1 unfinished messages of pop consumers"));
     }
 
     [Fact]
     public async Task A_group_without_retry_queues_is_warned_that_its_failed_messages_are_discarded()
     {
         var topic = await Cluster.TopicAsync();
-        using var logs = new CollectedLogs();
-        var options = Cluster.Consumer(topic) with { LoggerFactory = logs, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
-        await new RocketMQAdmin(producer.Client.Connection).Groups
-            .CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
+        var options = Cluster.Consumer(topic) with { LoggerFactory = Logs, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
         await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => throw new IOException("no database"), Ct);
 
-        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        await Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
 
-        await Eventually.TrueAsync("a warning", () => logs.Contains("discards failed messages"));
+        await Eventually.TrueAsync("a warning", () => Logs.Contains("discards failed messages"));
     }
 
     [Fact]

@@ -3,16 +3,15 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class NameServerRotationTests
+public sealed class NameServerRotationTests : OnStubCluster
 {
     [Fact]
     public async Task A_name_server_that_is_gone_is_passed_over_and_not_asked_first_again()
     {
-        await using var cluster = new StubCluster();
         var asked = 0;
         var dead = StubCluster.UnusedAddress();
-        var alive = await cluster.ServeRouteAsync("T", () => asked++);
-        var admin = new RocketMQAdmin(cluster.Connect(dead, alive));
+        var alive = await Cluster.ServeRouteAsync("T", () => asked++);
+        var admin = new RocketMQAdmin(Cluster.Connect(dead, alive));
 
         Assert.NotNull(await admin.GetRouteAsync("T", Ct));
         Assert.NotNull(await admin.GetRouteAsync("T", Ct));
@@ -23,10 +22,9 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task With_no_name_server_left_each_ones_reason_is_told()
     {
-        await using var cluster = new StubCluster();
         var first = StubCluster.UnusedAddress();
         var second = StubCluster.UnusedAddress();
-        var admin = new RocketMQAdmin(cluster.Connect(first, second));
+        var admin = new RocketMQAdmin(Cluster.Connect(first, second));
 
         var e = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() => admin.GetClusterInfoAsync(Ct));
 
@@ -38,13 +36,12 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task A_broker_among_the_name_servers_is_passed_over_and_told_of_when_it_is_alone()
     {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync();
-        var alive = await cluster.ServeRouteAsync("T");
+        var broker = await Cluster.ServeAsync();
+        var alive = await Cluster.ServeRouteAsync("T");
 
-        Assert.NotNull(await new RocketMQAdmin(cluster.Connect(broker, alive)).GetRouteAsync("T", Ct));
+        Assert.NotNull(await new RocketMQAdmin(Cluster.Connect(broker, alive)).GetRouteAsync("T", Ct));
         var e = await Assert.ThrowsAsync<RocketMQNameServersUnavailableException>(() =>
-            new RocketMQAdmin(cluster.Connect(broker)).GetRouteAsync("T", Ct)
+            new RocketMQAdmin(Cluster.Connect(broker)).GetRouteAsync("T", Ct)
         );
 
         Assert.Contains(broker, e.Message);
@@ -54,13 +51,12 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task A_name_server_that_never_answers_is_passed_over_after_the_timeout()
     {
-        await using var cluster = new StubCluster();
         var (clock, asked) = (new ManualTimeProvider(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var silent = await cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, Ignore));
-        var alive = await cluster.ServeRouteAsync("T");
+        var silent = await Cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, Ignore));
+        var alive = await Cluster.ServeRouteAsync("T");
         var timeout = TimeSpan.FromMilliseconds(500);
         var options = new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = timeout, Time = clock };
-        var route = cluster.Connect(options).AskAnyNameServerAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
+        var route = Cluster.Connect(options).AskAnyNameServerAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
         await asked.Task.SoonAsync();
 
         clock.Advance(timeout);
@@ -78,10 +74,9 @@ public sealed class NameServerRotationTests
     public async Task Routes_are_kept_until_they_are_old_and_shared_by_those_who_ask_together()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = new StubCluster();
         var asked = 0;
-        var nameServer = await cluster.ServeRouteAsync("T", () => Interlocked.Increment(ref asked));
-        var routes = new RouteCache(cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], Time = clock }));
+        var nameServer = await Cluster.ServeRouteAsync("T", () => Interlocked.Increment(ref asked));
+        var routes = new RouteCache(Cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], Time = clock }));
 
         await routes.GetAsync("T", Ct);
         await routes.GetAsync("T", Ct);
@@ -94,8 +89,7 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task Names_of_unknown_topics_are_not_kept()
     {
-        await using var cluster = new StubCluster();
-        var routes = new RouteCache(cluster.Connect(new RocketMQClientOptions { NameServers = [await cluster.ServeRouteAsync("T")] }));
+        var routes = new RouteCache(Cluster.Connect(new RocketMQClientOptions { NameServers = [await Cluster.ServeRouteAsync("T")] }));
         await routes.GetAsync("T", Ct);
         for (var i = 0; i < 10; i++) Assert.Null(await routes.GetAsync($"Unknown{i}", Ct));
         Assert.Equal(1, routes.Count);
@@ -105,10 +99,9 @@ public sealed class NameServerRotationTests
     public async Task A_known_route_goes_on_serving_while_no_name_server_answers()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = new StubCluster();
         var stub = new StubCluster();
         var nameServer = await stub.ServeRouteAsync("T");
-        var routes = new RouteCache(cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], Time = clock }));
+        var routes = new RouteCache(Cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], Time = clock }));
         var before = await routes.GetAsync("T", Ct);
 
         await stub.DisposeAsync();
@@ -121,17 +114,16 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task One_certain_name_server_can_be_asked()
     {
-        await using var cluster = new StubCluster();
         var info = new ClusterInfo();
         info.ClusterAddrTable["c"] = new(["broker-a"]);
-        var first = await cluster.ServeAsync(
+        var first = await Cluster.ServeAsync(
             (RequestCode.GetBrokerClusterInfo, static request => request.CreateResponse(0, body: new ClusterInfo().Encode(true)))
         );
-        var second = await cluster.ServeAsync(
+        var second = await Cluster.ServeAsync(
             (RequestCode.GetBrokerClusterInfo, request => request.CreateResponse(0, body: info.Encode(false)))
         );
         var gone = StubCluster.UnusedAddress();
-        var admin = new RocketMQAdmin(cluster.Connect(first, second, gone));
+        var admin = new RocketMQAdmin(Cluster.Connect(first, second, gone));
 
         Assert.Empty((await admin.GetClusterInfoAsync(first, Ct)).ClusterAddrTable);
         Assert.Equal(["broker-a"], (await admin.GetClusterInfoAsync(second, Ct)).ClusterAddrTable["c"]);
@@ -141,11 +133,10 @@ public sealed class NameServerRotationTests
     [Fact]
     public async Task An_answer_that_cannot_be_read_is_told_with_its_address()
     {
-        await using var cluster = new StubCluster();
-        var address = await cluster.ServeAsync(
+        var address = await Cluster.ServeAsync(
             (RequestCode.GetBrokerClusterInfo, static request => request.CreateResponse(0, body: "<html>"u8.ToArray())),
             (RequestCode.GetRouteinfoByTopic, static request => request.CreateResponse(1, "out of order")));
-        var admin = new RocketMQAdmin(cluster.Connect(address));
+        var admin = new RocketMQAdmin(Cluster.Connect(address));
 
         var unreadable = await Assert.ThrowsAsync<RocketMQResponseException>(() => admin.GetClusterInfoAsync(address, Ct));
         var refused = await Assert.ThrowsAsync<RocketMQResponseException>(() => admin.GetRouteAsync(address, "T", Ct));

@@ -60,10 +60,7 @@ public sealed class NewOnlyTests
         await using var consumer = await RocketMQConsumer.StartAsync(Options(cluster, topic), received.HandleAsync, Ct);
         await consumer.WaitUntilAssignedAsync(Ct);
 
-        await cluster.Admin.CreateTopicAsync(
-            cluster.Address(),
-            new TopicConfig { TopicName = topic, ReadQueueNums = 2, WriteQueueNums = 2, Perm = PermName.ReadWrite },
-            Ct);
+        await cluster.Admin.CreateTopicAsync(cluster.Address(), new() { TopicName = topic, ReadQueueNums = 2, WriteQueueNums = 2 }, Ct);
         var later = new MessageQueue(topic, "broker-a", 1);
         await new MessageSender(cluster.Connection).SendAsync(cluster.Address(), later, Message(topic, "new"), Ct);
         Assert.DoesNotContain(later, consumer.Assignment);
@@ -144,20 +141,13 @@ public sealed class NewOnlyTests
         await using var cluster = new StubCluster();
         var table = Encoding.UTF8.GetBytes("""{"offsetTable":{"T@g":{"0":5}}}""");
         var broker = await cluster.ServeAsync(
-            (RequestCode.QueryConsumerOffset, Zero),
+            (RequestCode.QueryConsumerOffset, static request => request.Offset(0)),
             (RequestCode.GetAllConsumerOffset, request => request.CreateResponse(ResponseCode.Success, body: table)));
         var names = await cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, ("broker-a", new() { [0] = broker })));
         await using var client = new RocketMQClient(new() { NameServers = [names] });
         await client.Routes.GetAsync("T", Ct);
 
         Assert.Equal(5, await new Consuming.ConsumerGroupCalls(client, "g").StoredOffsetAsync(new("T", "broker-a", 0), Ct));
-
-        static RemotingCommand Zero(RemotingCommand request)
-        {
-            var answer = request.CreateResponse(ResponseCode.Success);
-            answer.ExtFields.Add("offset", 0);
-            return answer;
-        }
     }
 
     [Fact]

@@ -5,29 +5,26 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Topics that their first message makes, in a cluster of two masters.</summary>
-public sealed class NewTopicTests
+public sealed class NewTopicTests() : OnEmbeddedCluster("broker-a", "broker-b")
 {
     [Theory]
     [InlineData("broker-a")]
     [InlineData("broker-b")]
     public async Task Sends_go_on_at_the_other_master_whichever_of_them_is_gone(string gone)
     {
-        await using var cluster = await TwoMastersAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         var topic = NewName();
-        for (var i = 0; i < 2; i++) await producer.SendAsync(Message(topic), Ct);
+        for (var i = 0; i < 2; i++) await Producer.SendAsync(Message(topic), Ct);
 
-        await cluster.StopBrokerAsync(gone);
+        await Cluster.StopBrokerAsync(gone);
 
-        for (var i = 0; i < 10; i++) Assert.NotEqual(gone, (await producer.SendAsync(Message(topic), Ct)).Queue.BrokerName);
+        for (var i = 0; i < 10; i++) Assert.NotEqual(gone, (await Producer.SendAsync(Message(topic), Ct)).Queue.BrokerName);
     }
 
     [Fact]
     public async Task Each_kind_of_send_makes_its_topic_on_both_masters()
     {
-        await using var cluster = await TwoMastersAsync();
         static ValueTask<TransactionState> Commit<T>(T half, CancellationToken cancellationToken) => new(TransactionState.Commit);
-        var options = cluster.Producer() with { TransactionChecker = Commit };
+        var options = Cluster.Producer() with { TransactionChecker = Commit };
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         Task asking = Task.CompletedTask;
@@ -49,7 +46,7 @@ public sealed class NewTopicTests
         {
             var topic = NewName();
             await send(topic);
-            await IsOnBothAsync(cluster, topic, kind);
+            await IsOnBothAsync(Cluster, topic, kind);
         }
 
         // No consumer replies, so the request ends only by its cancellation.
@@ -77,14 +74,12 @@ public sealed class NewTopicTests
     [Fact]
     public async Task One_key_means_one_queue_from_the_first_message_on()
     {
-        await using var cluster = await TwoMastersAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         var topic = NewName();
 
         var queues = await Task.WhenAll(Enumerable.Range(0, 60).Select(async i =>
         {
             var message = Message(topic) with { ShardingKey = $"{i % 12}" };
-            return (message.ShardingKey, (await producer.SendAsync(message, Ct)).Queue);
+            return (message.ShardingKey, (await Producer.SendAsync(message, Ct)).Queue);
         }));
 
         Assert.All(queues.GroupBy(static sent => sent.ShardingKey, static sent => sent.Queue), static key => Assert.Single(key.Distinct()));
@@ -94,23 +89,21 @@ public sealed class NewTopicTests
     [Fact]
     public async Task A_master_that_was_away_gets_a_new_topic_and_a_deleted_one_stays_deleted()
     {
-        await using var cluster = await TwoMastersAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         var (deleted, later) = (NewName(), NewName());
-        await producer.SendAsync(Message(deleted), Ct);
-        await IsOnBothAsync(cluster, deleted, "the one to delete");
-        await cluster.Admin.Topics.DeleteAsync(deleted, Ct);
+        await Producer.SendAsync(Message(deleted), Ct);
+        await IsOnBothAsync(Cluster, deleted, "the one to delete");
+        await Cluster.Admin.Topics.DeleteAsync(deleted, Ct);
 
         // When the master that was away gets the later topic, the client has asked for the routes of both.
-        await cluster.StopBrokerAsync("broker-b");
-        await producer.SendAsync(Message(later), Ct);
-        await cluster.StartBrokerAsync("broker-b");
-        await IsOnBothAsync(cluster, later, "the later one");
+        await Cluster.StopBrokerAsync("broker-b");
+        await Producer.SendAsync(Message(later), Ct);
+        await Cluster.StartBrokerAsync("broker-b");
+        await IsOnBothAsync(Cluster, later, "the later one");
 
-        Assert.Null(await cluster.Admin.GetRouteAsync(deleted, Ct));
+        Assert.Null(await Cluster.Admin.GetRouteAsync(deleted, Ct));
 
-        await cluster.StopBrokerAsync("broker-a");
-        Assert.Equal("broker-b", (await producer.SendAsync(Message(later), Ct)).Queue.BrokerName);
+        await Cluster.StopBrokerAsync("broker-a");
+        Assert.Equal("broker-b", (await Producer.SendAsync(Message(later), Ct)).Queue.BrokerName);
     }
 
     [Fact]
@@ -184,17 +177,15 @@ public sealed class NewTopicTests
     [Fact]
     public async Task Brokers_that_make_no_topics_any_more_refuse_the_message_and_make_none()
     {
-        await using var cluster = await TwoMastersAsync();
         var off = new Dictionary<string, string> { ["autoCreateTopicEnable"] = "false" };
-        await cluster.Admin.Brokers.UpdateConfigAsync(cluster.Address("broker-a"), off, Ct);
-        await cluster.Admin.Brokers.UpdateConfigAsync(cluster.Address("broker-b"), off, Ct);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        await Cluster.Admin.Brokers.UpdateConfigAsync(Cluster.Address("broker-a"), off, Ct);
+        await Cluster.Admin.Brokers.UpdateConfigAsync(Cluster.Address("broker-b"), off, Ct);
         var topic = NewName();
 
-        var e = await Assert.ThrowsAsync<RocketMQSendException>(() => producer.SendAsync(Message(topic), Ct).AsTask());
+        var e = await Assert.ThrowsAsync<RocketMQSendException>(() => Producer.SendAsync(Message(topic), Ct).AsTask());
 
         Assert.Equal((ResponseCode.TopicNotExist, "create the topic: the broker doesn't create it automatically"), (e.Code, e.Advice));
-        Assert.All(["broker-a", "broker-b"], broker => Assert.DoesNotContain(topic, cluster.Broker(broker).Tables.Topics.Names));
+        Assert.All(["broker-a", "broker-b"], broker => Assert.DoesNotContain(topic, Cluster.Broker(broker).Tables.Topics.Names));
     }
 
     [Fact]
@@ -246,8 +237,6 @@ public sealed class NewTopicTests
     private static string NewName() => $"New-{Guid.NewGuid():N}";
 
     private static RocketMQMessage Message(string topic) => new(topic, "m"u8.ToArray());
-
-    private static Task<EmbeddedCluster> TwoMastersAsync() => EmbeddedCluster.StartAsync("broker-a", "broker-b");
 
     private static async Task<TopicRouteData> IsOnBothAsync(EmbeddedCluster cluster, string topic, string which)
     {

@@ -7,7 +7,7 @@ namespace RocketAspire.Client.Tests;
 /// <summary>
 /// A broker says that a consumer's offset is outside the queue, while the consumer still holds messages that no handler has had.
 /// </summary>
-public sealed class OffsetCorrectionTests
+public sealed class OffsetCorrectionTests : OnScriptedCluster
 {
     private static string[] Bodies(string name, int count) => [.. Enumerable.Range(0, count).Select(i => $"{name}{i}")];
 
@@ -16,11 +16,10 @@ public sealed class OffsetCorrectionTests
     [InlineData(true)]
     public async Task Messages_that_retention_removed_after_they_were_fetched_are_handled(bool orderly)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var broker = cluster["broker-a"].Content;
+        var broker = Broker.Content;
         broker.Store(0, Bodies("old", 10));
-        var (received, open) = (new Received(), new TaskCompletionSource());
-        await using var consumer = await StartAsync(cluster, orderly, received, open);
+        var handler = new HeldHandler(Received);
+        await using var consumer = await StartAsync(Cluster, orderly, handler);
 
         // In one step: the consumer's pull waits at the end, and would see what is there for a moment.
         broker.Change(0, queue =>
@@ -29,31 +28,30 @@ public sealed class OffsetCorrectionTests
             queue.Begin = 50;
             broker.Store(0, Bodies("new", 3));
         });
-        await Eventually.TrueAsync("a pull behind the gap", () => LastPull(cluster) == 53);
+        await Eventually.TrueAsync("a pull behind the gap", () => LastPull(Cluster) == 53);
         Assert.InRange(broker.Progress("consumers", 0), -1, 0);
-        open.SetResult();
+        handler.Release();
 
-        await received.HasAsync(13);
-        Assert.Equal([.. Bodies("old", 10), .. Bodies("new", 3)], received.Texts);
+        await Received.HasAsync(13);
+        Assert.Equal([.. Bodies("old", 10), .. Bodies("new", 3)], Received.Texts);
         await Eventually.TrueAsync("progress at the end", () => broker.Progress("consumers", 0) == 53);
     }
 
     [Fact]
     public async Task Messages_that_the_next_master_lacks_are_handled_and_count_for_nothing_there()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var broker = cluster["broker-a"].Content;
+        var broker = Broker.Content;
         broker.Store(0, Bodies("old", 10));
-        var (received, open) = (new Received(), new TaskCompletionSource());
-        await using var consumer = await StartAsync(cluster, orderly: false, received, open);
+        var handler = new HeldHandler(Received);
+        await using var consumer = await StartAsync(Cluster, orderly: false, handler);
 
         broker.Change(0, static queue => queue.Records.RemoveRange(4, 6));
-        await Eventually.TrueAsync("a pull at the new end", () => LastPull(cluster) == 4);
+        await Eventually.TrueAsync("a pull at the new end", () => LastPull(Cluster) == 4);
         broker.Store(0, Bodies("new", 2));
-        open.SetResult();
+        handler.Release();
 
-        await received.HasAsync(12);
-        Assert.Equal([.. Bodies("old", 10), .. Bodies("new", 2)], received.Texts);
+        await Received.HasAsync(12);
+        Assert.Equal([.. Bodies("old", 10), .. Bodies("new", 2)], Received.Texts);
         await Eventually.TrueAsync("progress at the end", () => broker.Progress("consumers", 0) == 6);
     }
 
@@ -61,10 +59,10 @@ public sealed class OffsetCorrectionTests
     public async Task A_consumer_that_stops_during_a_reset_stores_the_new_offset_of_each_queue()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 2, "broker-a");
-        var (broker, received, resetting) = (cluster["broker-a"], new Received(), new TaskCompletionSource());
+        var (broker, resetting) = (cluster["broker-a"], new TaskCompletionSource());
         MessageQueue[] queues = [new(ScriptedCluster.Topic, "broker-a", 0), new(ScriptedCluster.Topic, "broker-a", 1)];
         foreach (var queue in queues) broker.Content.Store(queue.QueueId, Bodies("old", 5));
-        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), received.HandleAsync, Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), Received.HandleAsync, Ct);
         await Eventually.TrueAsync("the progress", () => queues.All(queue => broker.Content.Progress("consumers", queue.QueueId) == 5));
         broker.Script = async (_, request, work) =>
         {
@@ -87,13 +85,12 @@ public sealed class OffsetCorrectionTests
     [Fact]
     public async Task An_application_that_commits_by_itself_finds_its_progress_as_it_was()
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var broker = cluster["broker-a"].Content;
+        var broker = Broker.Content;
         broker.Store(0, Bodies("old", 10));
         broker.Change(0, static queue => queue.Begin = 5);
         var options = new RocketMQLitePullOptions
         {
-            NameServers = cluster.NameServers,
+            NameServers = Cluster.NameServers,
             Group = "consumers",
             AutoCommit = false,
             AutoCommitInterval = TimeSpan.FromMilliseconds(50),
@@ -112,15 +109,10 @@ public sealed class OffsetCorrectionTests
     }
 
     /// <summary>All that is there has been fetched when this returns, and the handler stands at the first message.</summary>
-    private static async Task<RocketMQConsumer> StartAsync(
-        ScriptedCluster cluster, bool orderly, Received received, TaskCompletionSource open)
+    private static async Task<RocketMQConsumer> StartAsync(ScriptedCluster cluster, bool orderly, HeldHandler handler)
     {
-        var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer() with { Orderly = orderly, Concurrency = 1 }, async (message, _) =>
-        {
-            await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
-            return received.Add(message);
-        }, Ct);
+        var options = cluster.Consumer() with { Orderly = orderly, Concurrency = 1 };
+        var consumer = await RocketMQConsumer.StartAsync(options, handler.HandleAsync, Ct);
         await Eventually.TrueAsync("a pull at the end", () => LastPull(cluster) == 10);
         return consumer;
     }

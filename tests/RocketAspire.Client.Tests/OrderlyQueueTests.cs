@@ -7,7 +7,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class OrderlyQueueTests
+public sealed class OrderlyQueueTests : OnScriptedCluster
 {
     [Fact]
     public async Task A_rest_that_is_over_before_the_call_has_ended_wakes_the_queue_all_the_same()
@@ -36,71 +36,59 @@ public sealed class OrderlyQueueTests
     public async Task A_lock_that_was_not_renewed_is_asked_for_again_long_before_it_runs_out()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         var refused = false;
-        cluster["broker-a"].Script = (_, request, work) =>
+        Broker.Script = (_, request, work) =>
         {
             if (request.Code != RequestCode.LockBatchMq || !NamesQueue(request) || !Volatile.Read(ref refused)) return work();
             Volatile.Write(ref refused, false);
             return new(request.CreateResponse(ResponseCode.SystemBusy, "not now"));
         };
         await using var consumer = await RocketMQConsumer.StartAsync(
-            Orderly(cluster, clock), static (_, _) => new(ConsumeResult.Success), Ct);
+            Orderly(Cluster, clock), static (_, _) => new(ConsumeResult.Success), Ct);
         await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "its queues", () => consumer.Assignment.Count == 2);
 
         Volatile.Write(ref refused, true);
         await AdvanceAsync(clock, TimeSpan.FromSeconds(25), "a refused renewal", () => !Volatile.Read(ref refused));
-        var locks = Count(cluster["broker-a"], RequestCode.LockBatchMq);
+        var locks = Count(Broker, RequestCode.LockBatchMq);
 
         // At the usual pace the next one comes 20 s later.
         await AdvanceAsync(
-            clock, TimeSpan.FromSeconds(9), "another renewal", () => Count(cluster["broker-a"], RequestCode.LockBatchMq) > locks);
+            clock, TimeSpan.FromSeconds(9), "another renewal", () => Count(Broker, RequestCode.LockBatchMq) > locks);
     }
 
     [Fact]
     public async Task Locks_are_renewed_until_the_last_handler_has_ended()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        cluster["broker-a"].Content.Store(0, "long");
-        var (entered, open) = (new TaskCompletionSource(), new TaskCompletionSource());
-        var consumer = await RocketMQConsumer.StartAsync(Orderly(cluster, clock) with { StopGrace = TimeSpan.FromHours(1) }, async (_, _) =>
-        {
-            entered.TrySetResult();
-            await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
-            return ConsumeResult.Success;
-        }, Ct);
-        await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "a handler at work", () => entered.Task.IsCompleted);
+        Broker.Content.Store(0, "long");
+        var handler = new HeldHandler();
+        var options = Orderly(Cluster, clock) with { StopGrace = TimeSpan.FromHours(1) };
+        var consumer = await RocketMQConsumer.StartAsync(options, handler.HandleAsync, Ct);
+        await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "a handler at work", () => handler.Entered.IsCompleted);
 
         var leaving = consumer.DisposeAsync().AsTask();
         await Eventually.TrueAsync("an end of fetching", () => consumer.Queues.All(static queue => queue.IsPaused));
-        var locks = Count(cluster["broker-a"], RequestCode.LockBatchMq);
+        var locks = Count(Broker, RequestCode.LockBatchMq);
         await AdvanceAsync(
-            clock, TimeSpan.FromMinutes(2), "two renewals", () => Count(cluster["broker-a"], RequestCode.LockBatchMq) >= locks + 2);
+            clock, TimeSpan.FromMinutes(2), "two renewals", () => Count(Broker, RequestCode.LockBatchMq) >= locks + 2);
 
-        open.SetResult();
+        handler.Release();
         await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "the consumer's end", () => leaving.IsCompleted);
-        Assert.Equal(1, cluster["broker-a"].Content.Progress("consumers", 0));
+        Assert.Equal(1, Broker.Content.Progress("consumers", 0));
     }
 
     [Fact]
     public async Task A_queue_that_is_given_up_stays_locked_for_as_long_as_its_handler_runs()
     {
         var clock = new ManualTimeProvider();
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var (broker, renewals) = (cluster["broker-a"], 0);
-        broker.Content.Store(0, "long");
-        var (entered, open) = (new TaskCompletionSource(), new TaskCompletionSource());
-        await using var consumer = await RocketMQConsumer.StartAsync(Orderly(cluster, clock), async (_, _) =>
-        {
-            entered.TrySetResult();
-            await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
-            return ConsumeResult.Success;
-        }, Ct);
-        await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "a handler at work", () => entered.Task.IsCompleted);
+        var renewals = 0;
+        Broker.Content.Store(0, "long");
+        var handler = new HeldHandler();
+        await using var consumer = await RocketMQConsumer.StartAsync(Orderly(Cluster, clock), handler.HandleAsync, Ct);
+        await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "a handler at work", () => handler.Entered.IsCompleted);
         await consumer.UnsubscribeAsync(ScriptedCluster.Topic, Ct);
         await Eventually.TrueAsync("the queue's release", () => consumer.Assignment.All(static one => one.Topic != ScriptedCluster.Topic));
-        broker.Script = (_, request, work) =>
+        Broker.Script = (_, request, work) =>
         {
             if (request.Code == RequestCode.LockBatchMq && NamesQueue(request)) Interlocked.Increment(ref renewals);
             return work();
@@ -108,9 +96,9 @@ public sealed class OrderlyQueueTests
 
         // They take 100 s, and a broker keeps a lock for 60 s.
         await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "five renewals", () => Volatile.Read(ref renewals) >= 5);
-        Assert.Equal(0, Count(broker, RequestCode.UnlockBatchMq));
-        open.SetResult();
-        await Eventually.TrueAsync("the end of the lock", () => Count(broker, RequestCode.UnlockBatchMq) == 1);
+        Assert.Equal(0, Count(Broker, RequestCode.UnlockBatchMq));
+        handler.Release();
+        await Eventually.TrueAsync("the end of the lock", () => Count(Broker, RequestCode.UnlockBatchMq) == 1);
     }
 
     /// <summary>Other requests for locks look for claims.</summary>

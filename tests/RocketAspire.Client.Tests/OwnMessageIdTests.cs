@@ -1,26 +1,23 @@
 using RocketAspire.Protocol.Messages;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class OwnMessageIdTests
+public sealed class OwnMessageIdTests : OnEmbeddedCluster
 {
     private static readonly RocketMQMessage Message = new("Orders", "x"u8.ToArray());
 
     [Fact]
     public async Task Each_kind_of_send_keeps_the_id_and_brokers_store_a_repeated_one_twice()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(1);
         RocketMQMessage With(string id) => Message with { Topic = topic, MessageId = id };
 
-        Assert.Equal("a", (await producer.SendAsync(With("a"), Ct)).MessageId);
-        Assert.Equal("b,a", (await producer.SendBatchAsync([With("b"), With("a")], Ct)).MessageId);
-        var direct = await new MessageSender(cluster.Connection).SendAsync(cluster.Address(), new(topic, "broker-a", 0), With("c"), Ct);
-        Assert.Equal(("c", "d"), (direct.MessageId, await producer.SendOnewayAsync(With("d"), Ct)));
+        Assert.Equal("a", (await Producer.SendAsync(With("a"), Ct)).MessageId);
+        Assert.Equal("b,a", (await Producer.SendBatchAsync([With("b"), With("a")], Ct)).MessageId);
+        var direct = await new MessageSender(Cluster.Connection).SendAsync(Cluster.Address(), new(topic, "broker-a", 0), With("c"), Ct);
+        Assert.Equal(("c", "d"), (direct.MessageId, await Producer.SendOnewayAsync(With("d"), Ct)));
 
-        var stored = await cluster.ReadAsync(topic, 5);
+        var stored = await Cluster.ReadAsync(topic, 5);
         Assert.Equal(["a", "b", "a", "c", "d"], stored.Select(static message => message.MessageId));
         Assert.Null(stored[0].ToMessage().MessageId);
         Assert.Equal("e", RocketMQReceivedMessage.Create(With("e")).MessageId);
@@ -29,18 +26,16 @@ public sealed class OwnMessageIdTests
     [Fact]
     public async Task An_id_that_would_break_a_batch_a_recall_or_the_properties_is_refused()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var message = Message with { Topic = await cluster.TopicAsync(1) };
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var message = Message with { Topic = await Cluster.TopicAsync(1) };
         foreach (var id in (string[])["", "a b", "a,b", "a\u0002TAGS\u0001b", "订单", new('x', 129)])
         {
             var wrong = message with { MessageId = id };
-            var refusal = await Assert.ThrowsAsync<ArgumentException>(async () => await producer.SendAsync(wrong, Ct));
+            var refusal = await Assert.ThrowsAsync<ArgumentException>(async () => await Producer.SendAsync(wrong, Ct));
             Assert.Contains("MessageId", refusal.Message);
-            await Assert.ThrowsAsync<ArgumentException>(async () => await producer.SendBatchAsync([message, wrong], Ct));
+            await Assert.ThrowsAsync<ArgumentException>(async () => await Producer.SendBatchAsync([message, wrong], Ct));
         }
 
-        Assert.Empty(await cluster.ReadAsync(message.Topic));
+        Assert.Empty(await Cluster.ReadAsync(message.Topic));
     }
 
     [Fact]

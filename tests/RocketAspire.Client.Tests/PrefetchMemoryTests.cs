@@ -30,20 +30,14 @@ public sealed class PrefetchMemoryTests
         var topic = await cluster.TopicAsync(queues: 1);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
         for (var i = 0; i < 12; i++) await producer.SendAsync(new RocketMQMessage(topic, new byte[MiB]), Ct);
-        var gate = new TaskCompletionSource();
         var received = new Received();
+        var handler = new HeldHandler(received);
         await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with { TotalPrefetchBytes = 3 * MiB, Concurrency = 1 },
-            async (message, token) =>
-            {
-                await gate.Task.WaitAsync(token);
-                return received.Add(message);
-            },
-            Ct);
+            cluster.Consumer(topic) with { TotalPrefetchBytes = 3 * MiB, Concurrency = 1 }, handler.HandleAsync, Ct);
 
         await Eventually.TrueAsync("fetched messages", () => consumer.Queues.Any(static queue => queue.Cached.Count > 0));
         Assert.Equal(3, consumer.Queues.Sum(static queue => queue.Cached.Count));
-        gate.SetResult();
+        handler.Release();
         await received.HasAsync(12);
         Assert.Equal(Enumerable.Range(0, 12), received.Messages.Select(static message => (int)message.QueueOffset));
     }

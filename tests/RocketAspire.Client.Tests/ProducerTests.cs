@@ -5,41 +5,34 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class ProducerTests
+public sealed class ProducerTests : OnEmbeddedCluster
 {
-    private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
-
-    private static string Text(RocketMQReceivedMessage message) => Encoding.UTF8.GetString(message.Body.Span);
-
     [Fact]
     public async Task A_priority_arrives_and_fits_no_other_kind_of_message()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 4);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 4);
 
         var sent = await Task.WhenAll(
-            Enumerable.Range(0, 4).Select(i => producer.SendAsync(new RocketMQMessage(topic, Bytes($"{i}")) { Priority = i }, Ct).AsTask())
+            Enumerable.Range(0, 4).Select(i => Producer.SendAsync(Message(topic, $"{i}") with { Priority = i }, Ct).AsTask())
         );
 
         Assert.Equal([0, 1, 2, 3], sent.Select(static result => result.Queue.QueueId));
-        var messages = await cluster.ReadAsync(topic, 4);
-        Assert.All(messages, static message => Assert.Equal(Text(message), $"{message.Priority}"));
+        var messages = await Cluster.ReadAsync(topic, 4);
+        Assert.All(messages, static message => Assert.Equal(Received.Text(message), $"{message.Priority}"));
         Assert.Equal(messages[0].Priority, messages[0].ToMessage().Priority);
         Assert.DoesNotContain(MessageProperties.Priority, messages[0].UserProperties.Keys);
-        var message = new RocketMQMessage(topic, Bytes("x")) { Priority = 1 };
-        await Assert.ThrowsAsync<ArgumentException>(() => producer.SendAsync(message with { ShardingKey = "a" }, Ct).AsTask());
-        await Assert.ThrowsAsync<ArgumentException>(() => producer.SendAsync(message with { DelayLevel = 1 }, Ct).AsTask());
-        await Assert.ThrowsAsync<ArgumentException>(() => producer.SendBatchAsync([message, message], Ct).AsTask());
+        var message = Message(topic, "x") with { Priority = 1 };
+        await Assert.ThrowsAsync<ArgumentException>(() => Producer.SendAsync(message with { ShardingKey = "a" }, Ct).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>(() => Producer.SendAsync(message with { DelayLevel = 1 }, Ct).AsTask());
+        await Assert.ThrowsAsync<ArgumentException>(() => Producer.SendBatchAsync([message, message], Ct).AsTask());
         Assert.Throws<ArgumentOutOfRangeException>(() => message with { Priority = -1 });
     }
 
     [Fact]
     public async Task A_batch_lies_in_one_queue_and_too_much_is_split()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { MaxMessageBytes = 200_000 }, Ct);
+        var topic = await Cluster.TopicAsync();
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { MaxMessageBytes = 200_000 }, Ct);
         var messages = Enumerable.Range(0, 50).Select(i => new RocketMQMessage(topic, new byte[10_000]) { Tag = $"{i}" }).ToList();
 
         await Assert.ThrowsAsync<ArgumentException>(() => producer.SendBatchAsync(messages, Ct).AsTask());
@@ -54,7 +47,7 @@ public sealed class ProducerTests
         Assert.InRange(batches.Count, 5, 8);
         Assert.Equal(
             Enumerable.Range(0, 50).Select(static i => $"{i}").Order(),
-            (await cluster.ReadAsync(topic, 50)).Select(static message => message.Tag).Order()
+            (await Cluster.ReadAsync(topic, 50)).Select(static message => message.Tag).Order()
         );
     }
 
@@ -64,27 +57,25 @@ public sealed class ProducerTests
     [InlineData(CompressionType.Zstd)]
     public async Task Large_bodies_travel_packed_and_come_out_whole(CompressionType type)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { Compression = type }, Ct);
+        var topic = await Cluster.TopicAsync();
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { Compression = type }, Ct);
         var random = new byte[100_000];
         new Random(1).NextBytes(random);
 
         await producer.SendAsync(new RocketMQMessage(topic, Encoding.UTF8.GetBytes(new string('x', 100_000))) { Tag = "soft" }, Ct);
         await producer.SendAsync(new RocketMQMessage(topic, random) { Tag = "hard" }, Ct);
 
-        var messages = (await cluster.ReadAsync(topic, 2)).ToDictionary(static message => message.Tag!);
+        var messages = (await Cluster.ReadAsync(topic, 2)).ToDictionary(static message => message.Tag!);
         Assert.True(messages["soft"].Record.Body.Length < 2_000);
-        Assert.Equal(new string('x', 100_000), Text(messages["soft"]));
+        Assert.Equal(new string('x', 100_000), Received.Text(messages["soft"]));
         Assert.Equal(random, messages["hard"].Body.ToArray());
     }
 
     [Fact]
     public async Task What_no_broker_takes_is_refused_before_it_is_sent()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with
+            Cluster.Producer() with
             {
                 MaxMessageBytes = 1000,
                 TransactionChecker = null,
@@ -110,33 +101,32 @@ public sealed class ProducerTests
         await Assert.ThrowsAsync<InvalidOperationException>(() =>
             producer.SendInTransactionAsync(new("T", new byte[1]), static (_, _) => new(TransactionState.Commit), Ct).AsTask()
         );
-        Assert.Throws<FormatException>(() => cluster.Producer() with { NameServers = "http://here" });
-        Assert.Throws<ArgumentException>(() => cluster.Producer() with { Group = "no group" });
+        Assert.Throws<FormatException>(() => Cluster.Producer() with { NameServers = "http://here" });
+        Assert.Throws<ArgumentException>(() => Cluster.Producer() with { Group = "no group" });
     }
 
     [Fact]
     public async Task A_send_waits_out_the_restart_of_the_only_broker()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with
+            Cluster.Producer() with
             {
                 SendTimeout = TimeSpan.FromSeconds(60),
             },
             Ct
         );
-        await producer.SendAsync(new RocketMQMessage(topic, Bytes("before")), Ct);
-        await cluster.StopBrokerAsync("broker-a");
+        await producer.SendAsync(Message(topic, "before"), Ct);
+        await Cluster.StopBrokerAsync("broker-a");
         var sending = Enumerable
             .Range(0, 5)
-            .Select(i => producer.SendAsync(new RocketMQMessage(topic, Bytes($"meanwhile-{i}")), Ct).AsTask())
+            .Select(i => producer.SendAsync(Message(topic, $"meanwhile-{i}"), Ct).AsTask())
             .ToList();
 
         // Longer than three attempts take.
         await Task.WhenAny([.. sending, TestClock.DelayAsync(TimeSpan.FromSeconds(2))]);
         Assert.All(sending, static send => Assert.False(send.IsCompleted));
-        await cluster.StartBrokerAsync("broker-a");
+        await Cluster.StartBrokerAsync("broker-a");
 
         Assert.All(await Task.WhenAll(sending), static result => Assert.True(result.IsAcknowledged));
     }
@@ -144,14 +134,13 @@ public sealed class ProducerTests
     [Fact]
     public async Task Without_any_broker_the_exception_names_who_was_tried_and_what_to_do()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { SendTimeout = TimeSpan.FromSeconds(3) }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, Bytes("m")), Ct);
-        await cluster.StopBrokerAsync("broker-a");
+        var topic = await Cluster.TopicAsync();
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { SendTimeout = TimeSpan.FromSeconds(3) }, Ct);
+        await producer.SendAsync(Message(topic, "m"), Ct);
+        await Cluster.StopBrokerAsync("broker-a");
 
         var e = await Assert.ThrowsAsync<RocketMQSendException>(() =>
-            producer.SendAsync(new RocketMQMessage(topic, Bytes("m")), Ct).AsTask()
+            producer.SendAsync(Message(topic, "m"), Ct).AsTask()
         );
 
         Assert.Equal("broker-a", e.Attempts[0].BrokerName);

@@ -1,10 +1,9 @@
 using RocketAspire.Client.Messages;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Whole characters of properties, keys, tags and sharding keys arrive intact, or the send throws.</summary>
-public sealed class PropertyCharacterTests
+public sealed class PropertyCharacterTests : OnEmbeddedCluster
 {
     [Theory]
     [InlineData('\u0001')]
@@ -22,15 +21,14 @@ public sealed class PropertyCharacterTests
     public async Task Zeros_arrive_alone_and_in_a_batch(SerializeType headers)
     {
         var padded = "a\0b".PadRight(1024, '\0');
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { SerializeType = headers }, Ct);
+        var topic = await Cluster.TopicAsync(1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { SerializeType = headers }, Ct);
         var message = new RocketMQMessage(topic, "x"u8.ToArray()) { Properties = new Dictionary<string, string> { ["note"] = padded } };
 
         await producer.SendAsync(message, Ct);
         await producer.SendBatchAsync([message, message], Ct);
 
-        Assert.Equal([padded, padded, padded], (await cluster.ReadAsync(topic, 3)).Select(static one => one.Property("note")));
+        Assert.Equal([padded, padded, padded], (await Cluster.ReadAsync(topic, 3)).Select(static one => one.Property("note")));
     }
 
     [Theory]
@@ -41,9 +39,8 @@ public sealed class PropertyCharacterTests
     {
         const string Cut = "\ude00a😀\ud83dz\ud83d";
         const string Read = "\ufffda😀\ufffdz\ufffd";
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { SerializeType = headers }, Ct);
+        var topic = await Cluster.TopicAsync(1);
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { SerializeType = headers }, Ct);
         MessageRules.CheckProperty(Cut, Cut);
         foreach (var message in MessagesWith(topic, Cut))
         {
@@ -51,7 +48,7 @@ public sealed class PropertyCharacterTests
             else await producer.SendAsync(message, Ct);
         }
 
-        var stored = (await cluster.ReadAsync(topic, 5)).ToList();
+        var stored = (await Cluster.ReadAsync(topic, 5)).ToList();
 
         Assert.Equal("value", stored[0].Property(Read));
         Assert.Equal([Read, Read, Read, Read], [stored[1].Property("name"), stored[2].Keys[0], stored[3].Tag, stored[4].ShardingKey]);
@@ -61,12 +58,10 @@ public sealed class PropertyCharacterTests
     public async Task Other_control_characters_and_whole_pairs_arrive_intact()
     {
         const string Text = "a\u0003\t\r\n\u001a\u007f\u0085\u2028\ufeff\uffff|\"\\😀z";
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        foreach (var message in MessagesWith(topic, Text)) await producer.SendAsync(message, Ct);
+        var topic = await Cluster.TopicAsync(1);
+        foreach (var message in MessagesWith(topic, Text)) await Producer.SendAsync(message, Ct);
 
-        var stored = (await cluster.ReadAsync(topic, 5)).ToList();
+        var stored = (await Cluster.ReadAsync(topic, 5)).ToList();
 
         Assert.Equal("value", stored[0].Property(Text));
         Assert.Equal([Text, Text, Text, Text], [stored[1].Property("name"), stored[2].Keys[0], stored[3].Tag, stored[4].ShardingKey]);

@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Which refusals of Apache's brokers and proxy a send waits out, and which may have stored its message.</summary>
-public sealed class RefusedSendTests
+public sealed class RefusedSendTests : OnScriptedCluster
 {
     private const string FewReplicas = "in-sync replicas not enough";
 
@@ -17,17 +17,15 @@ public sealed class RefusedSendTests
     [InlineData(ResponseCode.RequestCodeNotSupported, " request type 310 not supported")]
     public async Task A_passing_refusal_before_the_store_uses_up_no_retry(int code, string remark)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var broker = cluster["broker-a"];
-        broker.Script = (_, request, work) =>
-            request.Code == RequestCode.SendMessageV2 && Attempts(broker) <= 3 ? new(request.CreateResponse(code, remark)) : work();
+        Broker.Script = (_, request, work) =>
+            request.Code == RequestCode.SendMessageV2 && Attempts(Broker) <= 3 ? new(request.CreateResponse(code, remark)) : work();
 
-        var failure = await Assert.ThrowsAsync<RocketMQSendException>(() => SendAsync(cluster, maxRetries: 0));
-        Assert.Equal((1, false, true), (Attempts(broker), failure.MayBeStored, failure.IsTransient));
+        var failure = await Assert.ThrowsAsync<RocketMQSendException>(() => SendAsync(Cluster, maxRetries: 0));
+        Assert.Equal((1, false, true), (Attempts(Broker), failure.MayBeStored, failure.IsTransient));
 
-        await SendAsync(cluster, maxRetries: 1);
-        Assert.Equal(4, Attempts(broker));
-        Assert.Single(broker.Content.All()[0]);
+        await SendAsync(Cluster, maxRetries: 1);
+        Assert.Equal(4, Attempts(Broker));
+        Assert.Single(Broker.Content.All()[0]);
     }
 
     /// <summary>A DLedger leader misses its replicas only after it has appended the message, so it refuses the probe's size.</summary>
@@ -40,14 +38,12 @@ public sealed class RefusedSendTests
     [InlineData("User:shop has no permission to access Topic:Orders", false)]
     public async Task Other_system_errors_use_up_the_retries(string remark, bool mayBeStored)
     {
-        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        var broker = cluster["broker-a"];
-        broker.Script = (_, request, work) => IsAttempt(request) ? new(request.CreateResponse(ResponseCode.SystemError, remark)) : work();
+        Broker.Script = (_, request, work) => IsAttempt(request) ? new(request.CreateResponse(ResponseCode.SystemError, remark)) : work();
 
-        var failure = await Assert.ThrowsAsync<RocketMQSendException>(() => SendAsync(cluster, maxRetries: 1));
+        var failure = await Assert.ThrowsAsync<RocketMQSendException>(() => SendAsync(Cluster, maxRetries: 1));
 
-        Assert.Equal((2, mayBeStored), (Attempts(broker), failure.MayBeStored));
-        Assert.Empty(broker.Content.All()[0]);
+        Assert.Equal((2, mayBeStored), (Attempts(Broker), failure.MayBeStored));
+        Assert.Empty(Broker.Content.All()[0]);
     }
 
     [Theory]

@@ -1,6 +1,4 @@
 using RocketAspire.Client.Tests.Scripted;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -81,8 +79,7 @@ public sealed class ReportedFailureTests
 
             Assert.Equal(ResponseCode.NoPermission, refusal.Code);
             // Without progress, the consumer would search its start by time, which scripted brokers don't offer.
-            var progress = new UpdateConsumerOffsetRequestHeader(options.Group, Queue.Topic, 0, 0).ToExtFields();
-            await cluster["broker-a"].Content.AnswerAsync(RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, progress), Ct);
+            cluster["broker-a"].Content.SetProgress(options.Group, 0, 0);
             cluster["broker-a"].Script = null;
             await consumer.SubscribeAsync(Queue.Topic, Ct);
             await WaitAsync();

@@ -6,7 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>What a producer makes of routes that are about to change, long before it would ask for them again by itself.</summary>
-public sealed class RouteChangeTests
+public sealed class RouteChangeTests : OnStubCluster
 {
     private static RocketMQProducerOptions Options(string nameServer) =>
         new()
@@ -34,10 +34,9 @@ public sealed class RouteChangeTests
     [Fact]
     public async Task The_masters_of_a_route_are_known_as_soon_as_its_queues_are()
     {
-        await using var cluster = new StubCluster();
         // Many brokers take long to merge.
         var brokers = Enumerable.Range(0, 2000).ToDictionary(static i => $"b{i}", static _ => new Dictionary<long, string> { [0] = "a:1" });
-        var nameServer = await cluster.ServeAsync(Routes(() => brokers));
+        var nameServer = await Cluster.ServeAsync(Routes(() => brokers));
         await using var connection = new RocketMQConnection(new() { NameServers = [nameServer], RequestTimeout = Eventually.Limit });
         for (var i = 0; i < 3; i++)
         {
@@ -54,10 +53,9 @@ public sealed class RouteChangeTests
     [Fact]
     public async Task A_route_without_a_master_is_asked_for_again_by_the_send_itself()
     {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync(Stores(0, static () => { }));
+        var broker = await Cluster.ServeAsync(Stores(0, static () => { }));
         var asked = 0;
-        var nameServer = await cluster.ServeAsync(
+        var nameServer = await Cluster.ServeAsync(
             Routes(() => new() { ["broker-a"] = new() { [Interlocked.Increment(ref asked) > 1 ? 0 : 1] = broker } })
         );
         await using var producer = await RocketMQProducer.StartAsync(Options(nameServer), Ct);
@@ -70,10 +68,9 @@ public sealed class RouteChangeTests
     [Fact]
     public async Task A_group_that_stays_without_a_master_is_told_and_the_next_send_looks_anew()
     {
-        await using var cluster = new StubCluster();
-        var broker = await cluster.ServeAsync(Stores(0, static () => { }));
+        var broker = await Cluster.ServeAsync(Stores(0, static () => { }));
         var elected = false;
-        var nameServer = await cluster.ServeAsync(
+        var nameServer = await Cluster.ServeAsync(
             Routes(() => new() { ["broker-a"] = new() { [Volatile.Read(ref elected) ? 0 : 1] = broker } })
         );
         await using var producer = await RocketMQProducer.StartAsync(Options(nameServer), Ct);
@@ -90,13 +87,12 @@ public sealed class RouteChangeTests
     [Fact]
     public async Task A_broker_that_lost_its_slave_is_passed_over_while_another_has_one()
     {
-        await using var cluster = new StubCluster();
         var (alone, whole) = (0, 0);
-        var a = await cluster.ServeAsync(Stores(ResponseCode.SlaveNotAvailable, () => alone++));
-        var b = await cluster.ServeAsync(Stores(0, () => whole++));
+        var a = await Cluster.ServeAsync(Stores(ResponseCode.SlaveNotAvailable, () => alone++));
+        var b = await Cluster.ServeAsync(Stores(0, () => whole++));
         var asked = 0;
         // The second broker comes back behind the first route.
-        var nameServer = await cluster.ServeAsync(Routes(() => Interlocked.Increment(ref asked) == 1
+        var nameServer = await Cluster.ServeAsync(Routes(() => Interlocked.Increment(ref asked) == 1
             ? new() { ["broker-a"] = new() { [0] = a } }
             : new() { ["broker-a"] = new() { [0] = a }, ["broker-b"] = new() { [0] = b } }));
         await using var producer = await RocketMQProducer.StartAsync(Options(nameServer) with { ThrowIfUnacknowledged = false }, Ct);

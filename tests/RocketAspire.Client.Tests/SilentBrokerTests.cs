@@ -8,15 +8,14 @@ namespace RocketAspire.Client.Tests;
 /// A broker that is frozen: it keeps its connections, takes new ones, and answers nothing. Every time limit here is far longer than the
 /// test may take.
 /// </summary>
-public sealed class SilentBrokerTests
+public sealed class SilentBrokerTests : OnStubCluster
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     [Fact]
     public async Task Sends_to_it_go_to_another_broker_long_before_their_time_is_up()
     {
-        await using var cluster = new StubCluster();
-        var nameServer = await RouteAsync(cluster, ("broker-a", 0, await FrozenAsync(cluster)), ("broker-b", 0, await WellAsync(cluster)));
+        var nameServer = await RouteAsync(Cluster, ("broker-a", 0, await FrozenAsync(Cluster)), ("broker-b", 0, await WellAsync(Cluster)));
         await using var producer = await ProducerAsync(nameServer);
 
         var results = await Task.WhenAll(
@@ -30,10 +29,9 @@ public sealed class SilentBrokerTests
     [Fact]
     public async Task Sends_that_belong_there_wait_for_it()
     {
-        await using var cluster = new StubCluster();
         var beats = 0;
-        var frozen = await FrozenAsync(cluster, () => Interlocked.Increment(ref beats));
-        var nameServer = await RouteAsync(cluster, ("broker-a", 0, frozen), ("broker-b", 0, await WellAsync(cluster)));
+        var frozen = await FrozenAsync(Cluster, () => Interlocked.Increment(ref beats));
+        var nameServer = await RouteAsync(Cluster, ("broker-a", 0, frozen), ("broker-b", 0, await WellAsync(Cluster)));
         await using var producer = await ProducerAsync(nameServer);
         using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(Ct);
 
@@ -51,9 +49,8 @@ public sealed class SilentBrokerTests
     [Fact]
     public async Task A_pull_that_it_holds_goes_to_another_node_of_its_group()
     {
-        await using var cluster = new StubCluster();
         var reached = 0;
-        var slave = await cluster.ServeAsync(
+        var slave = await Cluster.ServeAsync(
             (RequestCode.HeartBeat, static request => request.CreateResponse(0)),
             (RequestCode.PullMessage, _ =>
             {
@@ -62,7 +59,7 @@ public sealed class SilentBrokerTests
             }
         ));
         using var folder = new TemporaryFolder();
-        var nameServer = await RouteAsync(cluster, ("broker-a", 0, await FrozenAsync(cluster)), ("broker-a", 1, slave));
+        var nameServer = await RouteAsync(Cluster, ("broker-a", 0, await FrozenAsync(Cluster)), ("broker-a", 1, slave));
         var options = new RocketMQConsumerOptions
         {
             NameServers = nameServer,
@@ -86,22 +83,21 @@ public sealed class SilentBrokerTests
     [Fact]
     public async Task What_its_group_knows_is_read_from_the_slave_and_the_next_question_does_not_wait_for_it_again()
     {
-        await using var cluster = new StubCluster();
         var asked = 0;
-        var master = await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, _ =>
+        var master = await Cluster.ServeAsync((RequestCode.GetTopicStatsInfo, _ =>
             {
                 Interlocked.Increment(ref asked);
                 return null;
             }
         ));
         var nameServer = await RouteAsync(
-            cluster,
+            Cluster,
             ("broker-a", 0, master),
-            ("broker-a", 1, await StatusAsync(cluster, "broker-a")),
-            ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
+            ("broker-a", 1, await StatusAsync(Cluster, "broker-a")),
+            ("broker-b", 0, await StatusAsync(Cluster, "broker-b"))
         );
         var admin = new RocketMQAdmin(
-            cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
+            Cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
         );
 
         for (var i = 0; i < 3; i++)
@@ -118,14 +114,13 @@ public sealed class SilentBrokerTests
     [Fact]
     public async Task Without_a_slave_it_is_a_failure_or_a_gap_as_the_asker_wants_it()
     {
-        await using var cluster = new StubCluster();
         var nameServer = await RouteAsync(
-            cluster,
-            ("broker-a", 0, await cluster.ServeAsync((RequestCode.GetTopicStatsInfo, static _ => null))),
-            ("broker-b", 0, await StatusAsync(cluster, "broker-b"))
+            Cluster,
+            ("broker-a", 0, await Cluster.ServeAsync((RequestCode.GetTopicStatsInfo, static _ => null))),
+            ("broker-b", 0, await StatusAsync(Cluster, "broker-b"))
         );
         var admin = new RocketMQAdmin(
-            cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
+            Cluster.Connect(new RocketMQClientOptions { NameServers = [nameServer], RequestTimeout = TimeSpan.FromSeconds(1) })
         );
         var gaps = new List<string>();
 

@@ -19,8 +19,7 @@ public sealed class SynchronousHandlerTests : OnEmbeddedCluster
             release.Wait(Eventually.LongestHold, Ct);
             return ValueTask.FromResult(ConsumeResult.Success);
         }, Ct);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        for (var i = 0; i < 24; i++) await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        for (var i = 0; i < 24; i++) await Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         await Eventually.TrueAsync("12 handlers to block", () => threads.Count == 12);
         release.Set();
         await Eventually.TrueAsync(
@@ -51,8 +50,7 @@ public sealed class SynchronousHandlerTests : OnEmbeddedCluster
                     : ValueTask.FromResult(ConsumeResult.Success);
             },
             Ct);
-        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer(), Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        await Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
         await Eventually.TrueAsync("the second delivery", () => seen.Count == 2);
 
         Assert.Equal([(0, ClientTelemetry.Name), (1, ClientTelemetry.Name)], seen);

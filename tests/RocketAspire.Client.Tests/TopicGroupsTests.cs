@@ -1,7 +1,5 @@
-using System.Net;
-using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
@@ -14,30 +12,19 @@ public sealed class TopicGroupsTests
     [InlineData(null, "Orders parcels")]
     public async Task The_name_of_the_topic_is_left_out_when_the_broker_has_no_such_group(string? table, string expected)
     {
-        await using var broker = await ScriptedCluster.ServeAsync(
-            [
-                new Answer(RequestCode.QueryTopicConsumeByWho, """{"groupList":["Orders","parcels"]}"""),
-                new Answer(RequestCode.GetAllSubscriptiongroupConfig, table),
-            ],
-            new(IPAddress.Loopback, 0));
-        await using var cluster = await ScriptedCluster.StartAsync(1, 1, "a");
-        BrokerData group = new() { Cluster = "c", BrokerName = "a", BrokerAddrs = new() { [0] = $"{broker.BoundEndpoints[0]}" } };
-        cluster.Telling = (_, _, route) => new() { QueueDatas = route!.QueueDatas, BrokerDatas = [group] };
-        await using var connection = RocketMQConnection.Create(cluster.NameServers);
+        await using var stubs = new StubCluster();
+        var broker = await stubs.ServeAsync(
+            (RequestCode.QueryTopicConsumeByWho, static request => Answer(request, """{"groupList":["Orders","parcels"]}""")),
+            (RequestCode.GetAllSubscriptiongroupConfig, request => Answer(request, table)));
+        var nameServer = await stubs.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, ("a", new() { [0] = broker })));
 
-        var groups = await new RocketMQAdmin(connection).Topics.GetConsumerGroupsAsync("Orders", Ct);
+        var groups = await new RocketMQAdmin(stubs.Connect(nameServer)).Topics.GetConsumerGroupsAsync("Orders", Ct);
 
         Assert.Equal(expected, string.Join(' ', groups));
     }
 
     /// <param name="json">The body; null: the account lacks the right.</param>
-    private sealed class Answer(int code, string? json) : IRequestProcessor
-    {
-        public int Code => code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) => new(json is null
-                ? request.CreateResponse(ResponseCode.NoPermission, "no")
-                : request.CreateResponse(ResponseCode.Success, body: System.Text.Encoding.UTF8.GetBytes(json)));
-    }
+    private static RemotingCommand Answer(RemotingCommand request, string? json) => json is null
+        ? request.CreateResponse(ResponseCode.NoPermission, "no")
+        : request.CreateResponse(ResponseCode.Success, body: System.Text.Encoding.UTF8.GetBytes(json));
 }

@@ -3,7 +3,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class TopicScanTests
+public sealed class TopicScanTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_scan_reads_each_message_once_in_either_direction_and_tells_how_far_it_is()
@@ -46,19 +46,18 @@ public sealed class TopicScanTests
     [Fact]
     public async Task A_scan_of_large_messages_and_of_none_ends()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        Assert.Empty(await cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = topic, NewestFirst = true }, Ct).ToListAsync(Ct));
-        Assert.Empty(await cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = "there-is-no-such-topic" }, Ct).ToListAsync(Ct));
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { CompressFromBytes = int.MaxValue }, Ct);
+        var topic = await Cluster.TopicAsync(queues: 1);
+        Assert.Empty(await Cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = topic, NewestFirst = true }, Ct).ToListAsync(Ct));
+        Assert.Empty(await Cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = "there-is-no-such-topic" }, Ct).ToListAsync(Ct));
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with { CompressFromBytes = int.MaxValue }, Ct);
         for (var i = 0; i < 8; i++) await producer.SendAsync(new RocketMQMessage(topic, new byte[i % 2 == 0 ? 1_500_000 : 10]), Ct);
-        await cluster.ReadAsync(topic, 8);
+        await Cluster.ReadAsync(topic, 8);
 
         foreach (var newestFirst in (bool[])[true, false])
         {
             Assert.Equal(
                 8,
-                (await cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = topic, NewestFirst = newestFirst }, Ct).ToListAsync(Ct))
+                (await Cluster.Admin.Messages.ScanAsync(new TopicScan { Topic = topic, NewestFirst = newestFirst }, Ct).ToListAsync(Ct))
                     .DistinctBy(static record => record.QueueOffset)
                     .Count()
             );
@@ -68,16 +67,14 @@ public sealed class TopicScanTests
     [Fact]
     public async Task A_scan_keeps_to_its_time()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 2);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var topic = await Cluster.TopicAsync(queues: 2);
         for (var i = 0; i < 30; i++)
         {
-            await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+            await Producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
             await TestClock.DelayAsync(TimeSpan.FromMilliseconds(3));
         }
 
-        var all = (await cluster.ReadAsync(topic, 30)).Select(static message => message.Record.StoreTimestamp).Order().ToList();
+        var all = (await Cluster.ReadAsync(topic, 30)).Select(static message => message.Record.StoreTimestamp).Order().ToList();
         var (from, to) = (DateTimeOffset.FromUnixTimeMilliseconds(all[7]), DateTimeOffset.FromUnixTimeMilliseconds(all[20]));
         var expected = all.Count(time => time >= all[7] && time <= all[20]);
 
@@ -85,7 +82,7 @@ public sealed class TopicScanTests
         {
             Assert.Equal(
                 expected,
-                await cluster
+                await Cluster
                     .Admin.Messages.ScanAsync(
                         new TopicScan
                         {

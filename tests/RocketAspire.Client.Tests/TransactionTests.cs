@@ -7,15 +7,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class TransactionTests
+public sealed class TransactionTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task What_the_local_part_leaves_open_the_checker_decides()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         var asked = new ConcurrentDictionary<string, int>();
-        var options = cluster.Producer() with
+        var options = Cluster.Producer() with
         {
             TransactionChecker = (half, _) =>
             {
@@ -35,10 +34,10 @@ public sealed class TransactionTests
 
         Assert.Equal(TransactionState.Unknown, open.State);
         Assert.Equal("local part", failed.Message);
-        await Eventually.TrueAsync("both committed ones", async () => (await cluster.ReadAsync(topic)).Count == 2);
+        await Eventually.TrueAsync("both committed ones", async () => (await Cluster.ReadAsync(topic)).Count == 2);
         Assert.Contains($"{topic}/open/{open.Send.MessageId}", asked.Keys);
         await Eventually.TrueAsync("the third was asked about", () => asked.ContainsKey($"{topic}/to roll back/failing"));
-        Assert.Equal(2, (await cluster.ReadAsync(topic)).Count);
+        Assert.Equal(2, (await Cluster.ReadAsync(topic)).Count);
     }
 
     [Theory]
@@ -114,10 +113,9 @@ public sealed class TransactionTests
     [Fact]
     public async Task What_stays_open_is_not_waited_for()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         var asked = new ConcurrentDictionary<string, int>();
-        var options = cluster.Producer() with
+        var options = Cluster.Producer() with
         {
             RequestTimeout = TimeSpan.FromMinutes(1),
             TransactionChecker = (half, _) =>
@@ -139,16 +137,15 @@ public sealed class TransactionTests
             Assert.True(open.EndDelivered);
         }
 
-        await Eventually.TrueAsync("all three at the second question", async () => (await cluster.ReadAsync(topic)).Count == 3);
+        await Eventually.TrueAsync("all three at the second question", async () => (await Cluster.ReadAsync(topic)).Count == 3);
     }
 
     [Fact]
     public async Task The_local_part_decides_though_its_broker_asks_while_it_runs()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
+        var topic = await Cluster.TopicAsync();
         var asked = 0;
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with
+        await using var producer = await RocketMQProducer.StartAsync(Cluster.Producer() with
         {
             TransactionChecker = (_, _) =>
             {
@@ -169,7 +166,7 @@ public sealed class TransactionTests
         open.SetResult();
 
         Assert.Equal((TransactionState.Commit, true), ((await sending).State, (await sending).EndDelivered));
-        await Eventually.TrueAsync("the committed message", async () => (await cluster.ReadAsync(topic)).Count > 0);
-        Assert.Equal(["slow"], (await cluster.ReadAsync(topic)).Select(static message => Encoding.UTF8.GetString(message.Body.Span)));
+        await Eventually.TrueAsync("the committed message", async () => (await Cluster.ReadAsync(topic)).Count > 0);
+        Assert.Equal(["slow"], (await Cluster.ReadAsync(topic)).Select(static message => Encoding.UTF8.GetString(message.Body.Span)));
     }
 }

@@ -6,16 +6,13 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-public sealed class UnacknowledgedSendTests : IAsyncDisposable
+public sealed class UnacknowledgedSendTests : OnStubCluster
 {
     private static readonly RocketMQMessage Message = new("T", new byte[1]);
 
-    private readonly StubCluster _cluster = new();
     private readonly ConcurrentQueue<RemotingCommand> _ends = new();
     private int _stored;
     private int _probes;
-
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(ResponseCode.FlushDiskTimeout, "FlushDiskTimeout")]
@@ -143,10 +140,10 @@ public sealed class UnacknowledgedSendTests : IAsyncDisposable
     private async Task<RocketMQProducer> StartAsync(
         Func<int, int> codeOf, Func<RocketMQProducerOptions, RocketMQProducerOptions>? configure = null)
     {
-        var broker = await _cluster.ServeAsync(
+        var broker = await Cluster.ServeAsync(
             (RequestCode.SendMessageV2, Store), (RequestCode.SendBatchMessage, Store), (RequestCode.SendReplyMessageV2, Store),
             (RequestCode.EndTransaction, End));
-        var nameServer = await _cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = broker })));
+        var nameServer = await Cluster.ServeRoutesAsync(() => StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = broker })));
         var options = new RocketMQProducerOptions { NameServers = nameServer, Group = "g" };
         return await RocketMQProducer.StartAsync(configure?.Invoke(options) ?? options, Ct);
 

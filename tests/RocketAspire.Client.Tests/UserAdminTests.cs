@@ -24,24 +24,8 @@ public sealed class UserAdminTests
         await using var cluster = await EmbeddedCluster.StartWithAsync(Settings, "broker-a", "broker-b");
         await using var connection = new RocketMQConnection(new() { NameServers = [cluster.NameServers], Credentials = Root });
         var admin = new RocketMQAdmin(connection);
-        await admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig
-            {
-                TopicName = "orders",
-                ReadQueueNums = 1,
-                WriteQueueNums = 1,
-            },
-            cancellationToken: Ct
-        );
-        await admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig
-            {
-                TopicName = "payments",
-                ReadQueueNums = 1,
-                WriteQueueNums = 1,
-            },
-            cancellationToken: Ct
-        );
+        foreach (var name in (string[])["orders", "payments"])
+            await admin.Topics.CreateOrUpdateAsync(new TopicConfig { TopicName = name, ReadQueueNums = 1, WriteQueueNums = 1 }, null, Ct);
         await admin.Users.CreateAsync(new UserInfo(Shop.AccessKey, Shop.SecretKey), Ct);
 
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer("shop") with { Credentials = Shop }, Ct);

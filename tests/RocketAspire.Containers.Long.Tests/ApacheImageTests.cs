@@ -15,10 +15,8 @@ public sealed partial class ApacheImageTests : IDisposable
 
     public ApacheImageTests()
     {
-        var program = Path.Combine(_programs.Path, "podman");
-        File.WriteAllText(program, "#!/bin/sh\ncase \"$1 $2\" in 'info --format') echo 'false false';; 'image inspect') exit 1;; esac\n");
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        _programs.WriteProgram(
+            "podman", "#!/bin/sh\ncase \"$1 $2\" in 'info --format') echo 'false false';; 'image inspect') exit 1;; esac\n");
         Environment.SetEnvironmentVariable("PATH", _programs.Path + ":" + _path);
     }
 

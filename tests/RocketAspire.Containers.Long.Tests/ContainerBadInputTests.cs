@@ -8,54 +8,37 @@ public sealed class ContainerBadInputTests : TemporaryFolderCase
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    [Fact]
-    public Task Without_an_engine_it_says_what_to_install() =>
-        RefusedAsync(
-            "--engine container: neither docker nor podman is in PATH; install one of them, or use --engine embedded, which needs neither"
-        );
+    [Theory]
+    [InlineData("--engine container: neither docker nor podman is in PATH; install one of them, or use --engine embedded, which needs "
+        + "neither")]
+    [InlineData("--engine container: podman is not in PATH; install it, or name the other one with --container-engine",
+        "--container-engine", "podman")]
+    [InlineData("--heap: '-Xms2g -Xmx1g' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m",
+        "--heap", "-Xms2g -Xmx1g")]
+    public Task A_missing_engine_or_a_wrong_heap_is_refused(string line, params string[] args) => RefusedAsync(line, all: false, args);
 
-    [Fact]
-    public Task A_named_engine_must_be_there() =>
-        RefusedAsync(
-            "--engine container: podman is not in PATH; install it, or name the other one with --container-engine",
-            "--container-engine",
-            "podman"
-        );
-
-    [Fact]
-    public async Task A_refused_socket_is_told_with_its_reason()
+    [Theory]
+    [InlineData("Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?",
+        "start it, or use --engine embedded, which needs neither")]
+    [InlineData("permission denied while trying to connect to the docker API at unix:///var/run/docker.sock",
+        "let this user use it (group docker), or use --engine embedded")]
+    public async Task A_Docker_that_does_not_answer_is_told_with_its_reason_and_the_next_step(string reason, string step)
     {
-        Program("docker", "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?", 1);
-        await RefusedAsync(
-            "--engine container: docker doesn't answer: Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker "
-                + "daemon running?; start it, or use --engine embedded, which needs neither"
-        );
-    }
-
-    [Fact]
-    public async Task A_missing_permission_is_told_with_the_next_step()
-    {
-        Program("docker", "permission denied while trying to connect to the docker API at unix:///var/run/docker.sock", 1);
-        await RefusedAsync(
-            "--engine container: docker doesn't answer: permission denied while trying to connect to the docker API at "
-                + "unix:///var/run/docker.sock; let this user use it (group docker), or use --engine embedded"
-        );
+        Docker($"echo \"{reason}\" >&2\nexit 1");
+        await RefusedAsync($"--engine container: docker doesn't answer: {reason}; {step}", all: false);
     }
 
     [Fact]
     public async Task A_Docker_that_puts_a_container_on_one_network_only_is_refused()
     {
-        Program("docker", "case $1 in info) echo '24.0.7 Debian GNU/Linux 12 [name=seccomp]' ;; esac");
+        Docker("case $1 in info) echo '24.0.7 Debian GNU/Linux 12 [name=seccomp]' ;; esac");
         await RefusedAsync(
             "--engine container: Docker 24.0.7 can't put a container on Aspire's network and on the cluster's; update it to 25 or later, "
                 + "or use --network shared, Podman or --engine embedded",
+            all: false,
             "--network", "bridge"
         );
     }
-
-    [Fact]
-    public Task A_heap_that_starts_above_its_limit_is_refused() => RefusedAsync(
-        "--heap: '-Xms2g -Xmx1g' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m", "--heap", "-Xms2g -Xmx1g");
 
     [Fact]
     public async Task An_image_that_is_not_here_is_told_with_its_next_step()
@@ -99,8 +82,6 @@ public sealed class ContainerBadInputTests : TemporaryFolderCase
         );
     }
 
-    private Task RefusedAsync(string line, params string[] args) => RefusedAsync(line, all: false, args);
-
     private async Task RefusedAsync(string line, bool all, params string[] args)
     {
         var (code, errors) = await RunAsync(all, args);
@@ -110,9 +91,8 @@ public sealed class ContainerBadInputTests : TemporaryFolderCase
 
     private async Task<(int Code, string Errors)> RunAsync(bool all, params string[] args)
     {
-        var here = new DirectoryInfo(AppContext.BaseDirectory);
         var start = new ProcessStartInfo(
-            Path.Combine(Projects.RocketAspire_AppHost.ProjectPath, "bin", here.Parent!.Name, here.Name, "RocketAspire.AppHost"),
+            Checkout.Program("RocketAspire.AppHost"),
             ["--engine", "container", "--topology", "single", "--port-offset", "auto", .. args]
         );
         if (!all) start.Environment["PATH"] = Folder.Path;
@@ -120,13 +100,5 @@ public sealed class ContainerBadInputTests : TemporaryFolderCase
         return (code, errors);
     }
 
-    private void Program(string name, string error, int code) => Program(name, $"echo \"{error}\" >&2\nexit {code}");
-
-    private void Program(string name, string script)
-    {
-        var path = Path.Combine(Folder.Path, name);
-        File.WriteAllText(path, $"#!/bin/sh\n[ \"$1\" = --version ] && exit 0\n{script}\n");
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-    }
+    private void Docker(string script) => Folder.WriteProgram("docker", $"#!/bin/sh\n[ \"$1\" = --version ] && exit 0\n{script}\n");
 }

@@ -1,5 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.Containers.Long.Tests;
 
@@ -26,8 +26,7 @@ public sealed class ContainerClientTests
     public async Task A_container_reaches_the_brokers_at_the_addresses_that_name_servers_tell()
     {
         OurImage.Need();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        limit.CancelAfter(TimeSpan.FromMinutes(3));
+        var limit = Limited(TimeSpan.FromMinutes(3));
         await using var builder = DistributedApplicationTestingBuilder.Create(
             ["--engine", "container", "--image", OurImage.Name, "--topology", "single", "--port-offset", "auto", "--proxy", "true"]
         );
@@ -35,19 +34,12 @@ public sealed class ContainerClientTests
         var image = OurImage.Name.Split(':');
         var client = builder.AddContainer("client", image[0], image[1]).WithArgs("sh", "-c", Client)
             .WithReference(cluster).WaitFor(cluster);
-        await using var app = await builder.BuildAsync(limit.Token);
-        await app.StartAsync(limit.Token);
-        await app.ResourceNotifications.WaitForResourceAsync("client", KnownResourceStates.TerminalStates, limit.Token);
+        await using var app = await builder.StartAsync(limit);
+        await app.ResourceNotifications.WaitForResourceAsync("client", KnownResourceStates.TerminalStates, limit);
 
         var broker = cluster.Resource.Topology!.Brokers.Single().Address;
         Assert.StartsWith("10.231.", broker, StringComparison.Ordinal);
-        var lines = new List<string>();
-        var logs = app.Services.GetRequiredService<ResourceLoggerService>();
-        await foreach (var batch in logs.WatchAsync(client.Resource).WithCancellation(limit.Token))
-        {
-            lines.AddRange(batch.Select(static l => l.Content));
-            if (lines.Exists(static l => l.Contains("answered: ", StringComparison.Ordinal))) break;
-        }
+        var lines = await app.LogsAsync(client.Resource, "answered: ", limit);
 
         Assert.EndsWith("answered: " + broker, lines[^1], StringComparison.Ordinal);
     }

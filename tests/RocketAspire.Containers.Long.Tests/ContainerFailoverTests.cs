@@ -7,7 +7,7 @@ namespace RocketAspire.Containers.Long.Tests;
 /// <summary>
 /// Clusters of containers on a bridge network under load: what is acknowledged is there at the end, whatever is done to containers.
 /// </summary>
-public sealed class ContainerFailoverTests : IDisposable
+public sealed class ContainerFailoverTests
 {
     private const string Topic = "Failover";
     private const int Queues = 4;
@@ -16,13 +16,7 @@ public sealed class ContainerFailoverTests : IDisposable
     /// <summary>So many more messages show that a cluster goes on.</summary>
     private const int Some = 300;
 
-    private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
-        Ct
-    );
-
-    public ContainerFailoverTests() => _limit.CancelAfter(TimeSpan.FromMinutes(4));
-
-    public void Dispose() => _limit.Dispose();
+    private readonly CancellationToken _limit = Limited(TimeSpan.FromMinutes(4));
 
     [Fact]
     public async Task A_master_is_killed_paused_disconnected_and_restarted_and_its_volume_survives()
@@ -81,7 +75,7 @@ public sealed class ContainerFailoverTests : IDisposable
             acknowledged = producers.Acknowledged;
         }
 
-        await using var again = await FailoverCluster.StartAsync(_limit.Token, "--topology", "2m-2s-sync", "--data-path", data.Path);
+        await using var again = await FailoverCluster.StartAsync(_limit, "--topology", "2m-2s-sync", "--data-path", data.Path);
         await using var consumers = Consumers.Start(again.Topology, Topic, Queues);
         await consumers.CaughtUpAsync(acknowledged);
         Assert.All(acknowledged, a => Assert.Equal(a.Value.Text, consumers.Read[a.Key]));
@@ -89,7 +83,7 @@ public sealed class ContainerFailoverTests : IDisposable
 
     private async Task<FailoverCluster> StartAsync(string topology, params string[] args)
     {
-        var cluster = await FailoverCluster.StartAsync(_limit.Token, ["--topology", topology, .. args]);
+        var cluster = await FailoverCluster.StartAsync(_limit, ["--topology", topology, .. args]);
         await cluster.CreateTopicAsync(Topic, Queues);
         return cluster;
     }

@@ -19,8 +19,7 @@ public sealed partial class ContainerLifetimeTests
         await host.ReadyAsync();
         var prefix = await PrefixAsync(host);
         Assert.NotEmpty(await OurImage.LeftAsync(prefix));
-        var paused = await OurImage.RunAsync("pause", prefix + "-broker-a");
-        Assert.True(paused.IsGood, paused.Reason);
+        await OurImage.DoneAsync("pause", prefix + "-broker-a");
         Assert.Equal(0, await host.InterruptAsync());
         Assert.Empty(await OurImage.LeftAsync(prefix));
         Assert.False(Directory.Exists(host.Store));
@@ -110,27 +109,15 @@ public sealed partial class ContainerLifetimeTests
         var files = new StartFiles(ContainerProgram.Find(null));
         await files.ProbeAsync(folder.Path, "proxy", OurImage.Name, [], Ct);
         files.Write(new("c", [], []), folder.Path, [], proxy: "{}", admitsPeers: false, offsetsRepair: false);
-        await OurImage.RunAsync("rm", "--force", Name);
-        try
-        {
-            var start = await OurImage.RunAsync(
-            [
-                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck",
-                .. ClusterContainers.ConfigOptions(files, folder.Path, "proxy"),
-                OurImage.Name, "sh", "-c", Scripts, "sh", .. files.Command("mqnamesrv", "-c", "unread.conf"),
-            ]);
-            Assert.True(start.IsGood, start.Reason);
-            await Eventually.TrueAsync("the program to be up", async () =>
-                (await OurImage.RunAsync("logs", Name)).Output.Contains("up", StringComparison.Ordinal)
-            );
-            var stop = await OurImage.RunAsync("stop", "--time", "20", Name);
-            Assert.True(stop.IsGood, stop.Reason);
-            Assert.Contains("orderly", (await OurImage.RunAsync("logs", Name)).Output, StringComparison.Ordinal);
-        }
-        finally
-        {
-            await OurImage.RunAsync("rm", "--force", Name);
-        }
+        await using var container = await OwnContainer.StartAsync(Name,
+        [
+            "--network", "none", .. ClusterContainers.ConfigOptions(files, folder.Path, "proxy"),
+            OurImage.Name, "sh", "-c", Scripts, "sh", .. files.Command("mqnamesrv", "-c", "unread.conf"),
+        ]);
+        await container.SaysAsync("up");
+
+        await OurImage.DoneAsync("stop", "--time", "20", Name);
+        Assert.Contains("orderly", await container.LogAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -138,31 +125,10 @@ public sealed partial class ContainerLifetimeTests
     {
         OurImage.Need();
         const string Name = "rocketaspire-test-health";
-        await OurImage.RunAsync("rm", "--force", Name);
-        try
-        {
-            var start = await OurImage.RunAsync(
-                "run",
-                "--detach",
-                "--name",
-                Name,
-                "--network",
-                "none",
-                "--no-healthcheck",
-                OurImage.Name,
-                "sh",
-                "mqbroker"
-            );
-            Assert.True(start.IsGood, start.Reason);
-            await Eventually.TrueAsync("the broker to be healthy", async () =>
-                (await OurImage.RunAsync("exec", Name, "sh", "./healthcheck")).IsGood
-            );
-            Assert.Equal("3000:3000", (await OurImage.RunAsync("exec", Name, "sh", "-c", "echo $(id -u):$(id -g)")).Output.Trim());
-        }
-        finally
-        {
-            await OurImage.RunAsync("rm", "--force", Name);
-        }
+        await using var broker = await OwnContainer.StartAsync(Name, "--network", "none", OurImage.Name, "sh", "mqbroker");
+
+        await broker.HealthyAsync();
+        Assert.Equal("3000:3000", (await OurImage.DoneAsync("exec", Name, "sh", "-c", "echo $(id -u):$(id -g)")).Trim());
     }
 
     [Fact]
@@ -170,49 +136,17 @@ public sealed partial class ContainerLifetimeTests
     {
         OurImage.Need();
         const string NameServer = "rocketaspire-test-namesrv";
-        const string Broker = "rocketaspire-test-broker";
-        await OurImage.RunAsync("rm", "--force", Broker, NameServer);
-        try
-        {
-            Assert.True(
-                (
-                    await OurImage.RunAsync("run", "--detach", "--name", NameServer, "--no-healthcheck", OurImage.Name, "sh", "mqnamesrv")
-                ).IsGood
-            );
-            var address =
-                (await OurImage.RunAsync("inspect", "--format", "{{.NetworkSettings.IPAddress}}", NameServer)).Output.Trim() + ":9876";
-            Assert.True(
-                (
-                    await OurImage.RunAsync(
-                        "run",
-                        "--detach",
-                        "--name",
-                        Broker,
-                        "--no-healthcheck",
-                        OurImage.Name,
-                        "sh",
-                        "mqbroker",
-                        "-n",
-                        address
-                    )
-                ).IsGood
-            );
-            await Eventually.TrueAsync("both to be healthy", async () =>
-                (await OurImage.RunAsync("exec", NameServer, "sh", "./healthcheck")).IsGood
-                && (await OurImage.RunAsync("exec", Broker, "sh", "./healthcheck")).IsGood
-            );
-            await Eventually.TrueAsync("the broker to be registered", async () =>
-                (await OurImage.RunAsync("logs", Broker)).Output.Contains("Registered at name server", StringComparison.Ordinal)
-            );
-            var seen = (await OurImage.RunAsync("logs", NameServer)).Output;
-            // Neither has a settings file: both listen to all, and the broker advertises its container's own address on the bridge.
-            Assert.Contains("0.0.0.0:9876", seen, StringComparison.Ordinal);
-            Assert.Matches(@"node 0 is (?!127\.)[0-9.]+:10911 now", seen);
-        }
-        finally
-        {
-            await OurImage.RunAsync("rm", "--force", Broker, NameServer);
-        }
+        await using var nameServer = await OwnContainer.StartAsync(NameServer, OurImage.Name, "sh", "mqnamesrv");
+        var address = (await OurImage.DoneAsync("inspect", "--format", "{{.NetworkSettings.IPAddress}}", NameServer)).Trim() + ":9876";
+        await using var broker = await OwnContainer.StartAsync("rocketaspire-test-broker", OurImage.Name, "sh", "mqbroker", "-n", address);
+        await nameServer.HealthyAsync();
+        await broker.HealthyAsync();
+        await broker.SaysAsync("Registered at name server");
+
+        var seen = await nameServer.LogAsync();
+        // Neither has a settings file: both listen to all, and the broker advertises its container's own address on the bridge.
+        Assert.Contains("0.0.0.0:9876", seen, StringComparison.Ordinal);
+        Assert.Matches(@"node 0 is (?!127\.)[0-9.]+:10911 now", seen);
     }
 
     private static AppHostProcess Start(params string[] more) =>
@@ -225,15 +159,8 @@ public sealed partial class ContainerLifetimeTests
         var names = (await OurImage.RunAsync("ps", "--filter", $"ancestor={OurImage.Name}", "--format", "{{.Names}} {{.Mounts}}")).Output;
         foreach (var name in names.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split(' ')[0]))
         {
-            if (
-                (await OurImage.RunAsync("inspect", "--format", "{{json .Mounts}}", name)).Output.Contains(
-                    host.Store,
-                    StringComparison.Ordinal
-                )
-            )
-            {
-                return Prefix().Match(name).Value;
-            }
+            var mounts = await OurImage.RunAsync("inspect", "--format", "{{json .Mounts}}", name);
+            if (mounts.Output.Contains(host.Store, StringComparison.Ordinal)) return Prefix().Match(name).Value;
         }
         throw new InvalidOperationException($"no container of {host.Store}: {names}");
     }
@@ -243,4 +170,25 @@ public sealed partial class ContainerLifetimeTests
 
     [GeneratedRegex("^rocketaspire-[0-9]+")]
     private static partial Regex Prefix();
+
+    /// <summary>A container that runs without an AppHost, and is removed at the end.</summary>
+    private sealed class OwnContainer(string name) : IAsyncDisposable
+    {
+        public static async Task<OwnContainer> StartAsync(string name, params string[] arguments)
+        {
+            await OurImage.RunAsync("rm", "--force", name);
+            await OurImage.DoneAsync(["run", "--detach", "--name", name, "--no-healthcheck", .. arguments]);
+            return new(name);
+        }
+
+        public async Task<string> LogAsync() => (await OurImage.RunAsync("logs", name)).Output;
+
+        public Task SaysAsync(string text) =>
+            Eventually.TrueAsync($"{name} to say '{text}'", async () => (await LogAsync()).Contains(text, StringComparison.Ordinal));
+
+        public Task HealthyAsync() => Eventually.TrueAsync(
+            $"{name} to be healthy", async () => (await OurImage.RunAsync("exec", name, "sh", "./healthcheck")).IsGood);
+
+        public async ValueTask DisposeAsync() => await OurImage.RunAsync("rm", "--force", name);
+    }
 }

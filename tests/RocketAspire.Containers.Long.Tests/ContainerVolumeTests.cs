@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.Containers.Long.Tests;
 
@@ -12,17 +13,16 @@ public sealed class ContainerVolumeTests
     public async Task What_brokers_store_in_a_named_volume_is_there_in_the_next_run()
     {
         OurImage.Need();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-        limit.CancelAfter(TimeSpan.FromMinutes(4));
+        var limit = Limited(TimeSpan.FromMinutes(4));
         var volume = "rocketaspire-test-" + Guid.NewGuid().ToString("N");
         var folder = "";
         try
         {
             await RunAsync((admin, broker) =>
-                admin.CreateTopicAsync(broker, new TopicConfig { TopicName = Topic, ReadQueueNums = 1, WriteQueueNums = 1 }, limit.Token)
+                admin.CreateTopicAsync(broker, new TopicConfig { TopicName = Topic, ReadQueueNums = 1, WriteQueueNums = 1 }, limit)
             );
             Assert.Equal([volume + "-broker-a", volume + "-namesrv-1"], (await OurImage.LeftAsync(volume)).Order(StringComparer.Ordinal));
-            await RunAsync(async (admin, _) => Assert.NotNull(await admin.GetRouteAsync(Topic, limit.Token)));
+            await RunAsync(async (admin, _) => Assert.NotNull(await admin.GetRouteAsync(Topic, limit)));
         }
         finally
         {
@@ -37,12 +37,9 @@ public sealed class ContainerVolumeTests
             );
             var cluster = builder.AddRocketMQ("rocketmq").WithDataVolume(volume).Resource;
             folder = cluster.DataPath;
-            await using var app = await builder.BuildAsync(limit.Token);
-            await app.StartAsync(limit.Token);
-            await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", limit.Token);
-            await using var connection = new RocketMQConnection(
-                new RocketMQClientOptions { NameServers = [.. cluster.Topology!.NameServers.Select(static n => n.Address)] }
-            );
+            await using var app = await builder.StartAsync(limit);
+            await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", limit);
+            await using var connection = RocketMQConnection.Create(cluster.Topology!.NameServerList);
             await use(new RocketMQAdmin(connection), cluster.Topology.Brokers.Single().Address);
         }
     }

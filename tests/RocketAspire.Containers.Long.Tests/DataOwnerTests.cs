@@ -20,12 +20,11 @@ public sealed class DataOwnerTests : TemporaryFolderCase
             exec sh /tmp/{name} sh -c 'cd && touch settings store/new && echo $$ $(stat -c %u:%g store/old store/new /tmp/outside)'
             """;
 
-        var answer = await OurImage.RunAsync(
+        var output = await OurImage.DoneAsync(
             "run", "--rm", "--no-healthcheck", "--network", "none", "--user", "0:0", OurImage.Name, "sh", "-c", script, text);
 
-        Assert.True(answer.IsGood, answer.Reason);
         // Process 1 gets the signal of a stop.
-        Assert.Equal($"1 {owner} {owner} 3000:3000", answer.Output.Trim());
+        Assert.Equal($"1 {owner} {owner} 3000:3000", output.Trim());
     }
 
     [Fact]

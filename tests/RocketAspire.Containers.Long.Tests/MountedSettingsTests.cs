@@ -52,7 +52,7 @@ public sealed class MountedSettingsTests : IDisposable
     private void HideFoldersFromEngine()
     {
         var name = ContainerProgram.Find(null).Name;
-        File.WriteAllText(_programs[name], $$"""
+        _programs.WriteProgram(name, $$"""
             #!/bin/sh
             for word; do
               shift
@@ -61,7 +61,6 @@ public sealed class MountedSettingsTests : IDisposable
             done
             PATH='{{_path}}' exec {{name}} "$@"
             """);
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(_programs[name], UnixFileMode.UserRead | UnixFileMode.UserExecute);
         Environment.SetEnvironmentVariable("PATH", _programs.Path + ":" + _path);
     }
 }

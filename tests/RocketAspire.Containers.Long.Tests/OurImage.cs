@@ -21,6 +21,15 @@ internal static class OurImage
     public static Task<ProgramAnswer> RunAsync(params string[] arguments) =>
         Built.Value.Program!.RunAsync(arguments, Ct);
 
+    /// <summary>Demands that the engine succeeds.</summary>
+    /// <returns>Its output.</returns>
+    public static async Task<string> DoneAsync(params string[] arguments)
+    {
+        var answer = await RunAsync(arguments);
+        Assert.True(answer.IsGood, answer.Reason);
+        return answer.Output;
+    }
+
     /// <summary>Skips the test where no engine answers or the machine has nothing to build from.</summary>
     public static void Need() => Assert.SkipWhen(Built.Value.WhyNot is not null, Built.Value.WhyNot ?? "");
 
@@ -57,12 +66,9 @@ internal static class OurImage
         {
             return (null, e.Message);
         }
-        // <tests>/bin/<configuration>/<framework>/ has the same tail as the server's own folder.
-        var here = new DirectoryInfo(AppContext.BaseDirectory);
-        var root = Path.GetFullPath(Path.Combine(Projects.RocketAspire_AppHost.ProjectPath, ".."));
-        var server = Path.Combine(root, "src/RocketAspire.Server/bin", here.Parent!.Name, here.Name);
+        var server = Path.GetDirectoryName(Checkout.Program("src/RocketAspire.Server"))!;
         var start = new ProcessStartInfo(
-            Path.Combine(root, "docker/build.sh"), ["--engine", program.Name, "--tag", Name, "--server", server]);
+            Path.Combine(Checkout.Root, "docker/build.sh"), ["--engine", program.Name, "--tag", Name, "--server", server]);
         var (code, output, errors) = RunningProgram.RunAsync(start, Limit, CancellationToken.None).GetAwaiter().GetResult();
         // 2: something is missing on this machine, and it says what.
         return code switch

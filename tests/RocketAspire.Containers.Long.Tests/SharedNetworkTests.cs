@@ -1,8 +1,8 @@
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using RocketAspire.Containers.Long.Tests.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.Containers.Long.Tests;
 
@@ -46,14 +46,7 @@ public sealed class SharedNetworkTests
         var ports = (await OurImage.RunAsync("ps", "--filter", "label=rocketaspire.slot", "--format", "{{.Ports}}")).Output;
         Assert.All(ports.Split([',', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), static port =>
             Assert.StartsWith("127.0.0.1:", port, StringComparison.Ordinal));
-        var lines = new List<string>();
-        var logs = app.Services.GetRequiredService<ResourceLoggerService>();
-        using var limit = new CancellationTokenSource(Limit);
-        await foreach (var batch in logs.WatchAsync(client.Resource).WithCancellation(limit.Token))
-        {
-            lines.AddRange(batch.Select(static line => line.Content));
-            if (lines.Exists(static line => line.EndsWith("service-client has asked", StringComparison.Ordinal))) break;
-        }
+        var lines = await app.LogsAsync(client.Resource, "service-client has asked", Limited(Limit));
 
         // The call has no account, so the refusal shows that it has reached the proxy, and that the proxy asks for one.
         Assert.Contains(lines, static line => line.Contains("username cannot be null", StringComparison.Ordinal));

@@ -8,7 +8,7 @@ namespace RocketAspire.Docs.Tests;
 /// <summary>The reference of the fluent calls has one row for each public extension method of the hosting package.</summary>
 public sealed partial class FluentCallsTests
 {
-    private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", ".."));
+    private static readonly string Root = Manual.Root;
 
     public static TheoryData<string> Folders() => ["docs", "docs/zh-CN"];
 
@@ -57,6 +57,4 @@ public sealed partial class FluentCallsTests
 
     [GeneratedRegex("`(--[a-z-]+)")]
     private static partial Regex Switch();
-
-    private static string Here([CallerFilePath] string path = "") => path;
 }

@@ -51,22 +51,21 @@ public abstract class DatabaseServerTests : DatabaseTests
     [Fact]
     public async Task A_repeated_transaction_scope_publishes_once_and_one_that_is_not_completed_publishes_nothing()
     {
-        await using var site = await StartAsync();
-        var (shop, attempts) = (await site.StartAsync(), 0);
+        var (shop, attempts) = (await Site.StartAsync(), 0);
         foreach (var id in (int[])[1, 2])
         {
-            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            await shop.RetryAsync(async db =>
             {
                 using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
                 db.Publish(new OrderPlaced(id));
                 if (++attempts == 1) throw new TimeoutException();
                 await db.SaveChangesAsync(Ct);
                 if (id == 1) scope.Complete();
-            }));
+            });
         }
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Theory]
@@ -74,8 +73,7 @@ public abstract class DatabaseServerTests : DatabaseTests
     [InlineData(false)]
     public async Task The_outbox_aborts_a_transaction_scope_that_lacks_its_message(bool saves)
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
         {
             using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
@@ -88,15 +86,14 @@ public abstract class DatabaseServerTests : DatabaseTests
 
         if (saves) Assert.Null(error);
         else Assert.Contains("before the commit", Assert.IsType<TransactionAbortedException>(error).InnerException?.Message);
-        await site.AssertPlacedAsync(saves ? [1] : []);
+        await Site.AssertPlacedAsync(saves ? [1] : []);
     }
 
     [Fact]
     public async Task A_counter_in_an_inner_transaction_scope_leaves_the_message_of_the_outer_one()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(static db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var shop = await Site.StartAsync();
+        await shop.RetryAsync(static async db =>
         {
             using var outer = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
             db.Add(new Order(1));
@@ -110,17 +107,16 @@ public abstract class DatabaseServerTests : DatabaseTests
 
             await db.SaveChangesAsync(Ct);
             outer.Complete();
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_running_handler_does_not_block_the_removal_of_other_keys()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Packing(new Script()));
+        var shop = await Site.StartAsync(Packing(new Script()));
         var inbox = shop.Services.GetRequiredService<RocketMQInbox<ShopDb>>();
         await HandleAsync(shop, new Script(), [.. Enumerable.Range(1, 100).Select(Received)]);
         var mayEnd = new TaskCompletionSource<ConsumeResult>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -141,11 +137,10 @@ public abstract class DatabaseServerTests : DatabaseTests
     [Fact]
     public async Task A_transaction_that_commits_late_holds_nothing_back_and_precedes_what_is_published_after_it()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Instances.RefuseFlagged);
+        var shop = await Site.StartAsync(Instances.RefuseFlagged);
         var isSaved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var mayCommit = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var late = shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var late = shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             db.Publish(new OrderPlaced(101), "ann");
@@ -153,7 +148,7 @@ public abstract class DatabaseServerTests : DatabaseTests
             isSaved.SetResult();
             await mayCommit.Task.WaitAsync(Eventually.LongestHold, Ct);
             await transaction.CommitAsync(Ct);
-        }));
+        });
         await isSaved.Task.WaitAsync(Eventually.Limit, Ct);
         try
         {
@@ -173,18 +168,17 @@ public abstract class DatabaseServerTests : DatabaseTests
         await late;
         await shop.PublishAsync("ann", 102);
         await shop.WaitForAsync(100, failed: 1);
-        Assert.Equal(Enumerable.Range(0, 103), await site.IdsAsync());
+        Assert.Equal(Enumerable.Range(0, 103), await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_relay_takes_its_lease_during_a_commit_and_does_not_keep_it_for_a_slow_one()
     {
-        await using var site = await StartAsync();
         var commit = new SlowCommit();
-        var shop = await site.StartAsync(
+        var shop = await Site.StartAsync(
             builder => builder.Services.ConfigureDbContext<ShopDb>(options => options.AddInterceptors(commit)),
             static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
-        await using var db = site.Open();
+        await using var db = Site.Open();
         var releasedLease = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "rocketmq" && row.Owner == null);
 
         var saving = shop.SaveAsync(static own =>
@@ -197,15 +191,14 @@ public abstract class DatabaseServerTests : DatabaseTests
         await saving;
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task No_row_of_three_instances_waits_for_a_poll_or_is_sent_twice()
     {
-        await using var site = await StartAsync();
         List<IHost> shops = [];
-        while (shops.Count < 3) shops.Add(await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1)));
+        while (shops.Count < 3) shops.Add(await Site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1)));
 
         for (var first = 0; first < 150; first += shops.Count)
         {
@@ -217,7 +210,7 @@ public abstract class DatabaseServerTests : DatabaseTests
             await shops[0].WaitForAsync(0);
         }
 
-        Assert.Equal(Enumerable.Range(0, 150), (await site.IdsAsync()).Order());
+        Assert.Equal(Enumerable.Range(0, 150), (await Site.IdsAsync()).Order());
     }
 
     /// <summary>Keeps the application waiting for the answer to its commit.</summary>

@@ -12,8 +12,7 @@ public sealed class MariaDbTests(MariaDbServer server) : DatabaseServerTests, IC
     [InlineData(false)]
     public async Task No_save_follows_a_rollback_by_the_server(bool handlerSaves)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Packing(new Script()));
+        var shop = await Site.StartAsync(Packing(new Script()));
         var script = new Script(async (db, _) =>
         {
             await db.Database.ExecuteSqlAsync($"ROLLBACK", Ct);
@@ -22,7 +21,7 @@ public sealed class MariaDbTests(MariaDbServer server) : DatabaseServerTests, IC
         });
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => HandleAsync(shop, script, Received(1)));
-        Assert.Empty(await site.ParcelsAsync());
+        Assert.Empty(await Site.ParcelsAsync());
     }
 
     protected override async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()

@@ -3,7 +3,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
-using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Testing;
 
 namespace RocketAspire.EntityFrameworkCore.Long.Tests;
@@ -19,13 +18,7 @@ public sealed partial class PostgreSqlTests
         {
             // The run's configuration replaces this lease time, with which the run would never settle.
             var shop = await StartInChaosAsync(run, new SlowDeletes(), TimeSpan.FromHours(1));
-            await shop.CallAsync(static async (services, token) =>
-            {
-                var db = services.GetRequiredService<ShopDb>();
-                if (await db.Orders.AnyAsync(token)) return;
-                _ = (db.Add(new Order(1)), db.Publish(new OrderPlaced(1)));
-                await db.SaveChangesAsync(token);
-            });
+            await PlaceOnceAsync(shop, 1);
             await run.SettleAsync();
             var sent = await run.Server.GetMessagesAsync("Orders", Ct);
             runs++;
@@ -46,14 +39,7 @@ public sealed partial class PostgreSqlTests
         await RocketMQChaos.RunAsync(new() { Replay = faults }, async run =>
         {
             var shop = await StartInChaosAsync(run, new MarkInsideCommit());
-            await shop.CallAsync(static async (services, token) =>
-            {
-                var db = services.GetRequiredService<ShopDb>();
-                if (await db.Orders.AnyAsync(token)) return;
-                db.Add(new Order(1));
-                db.Publish(new OrderPlaced(1));
-                await db.SaveChangesAsync(token);
-            });
+            await PlaceOnceAsync(shop, 1);
             await run.SettleAsync();
             Assert.Equal([1], await ParcelsOfAsync(shop));
         });

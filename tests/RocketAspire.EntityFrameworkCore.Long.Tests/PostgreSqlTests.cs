@@ -18,10 +18,9 @@ public sealed partial class PostgreSqlTests(PostgreSqlServer server) : DatabaseS
     [Fact]
     public async Task The_relay_and_a_transaction_share_a_pool_of_one_connection()
     {
-        await using var site = await StartAsync();
-        await using var db = site.Open();
+        await using var db = Site.Open();
         var pool = db.Database.GetConnectionString() + ";Maximum Pool Size=1;Password=unused";
-        var shop = await site.StartAsync(builder => builder.Services.ConfigureDbContext<ShopDb>(options => options.UseNpgsql(pool)));
+        var shop = await Site.StartAsync(builder => builder.Services.ConfigureDbContext<ShopDb>(options => options.UseNpgsql(pool)));
         await Eventually.TrueAsync("the relay's mark", () => db.Set<OutboxLeaseRow>().AnyAsync(Ct));
 
         await shop.RetryAsync(async own =>
@@ -33,6 +32,6 @@ public sealed partial class PostgreSqlTests(PostgreSqlServer server) : DatabaseS
         });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 }

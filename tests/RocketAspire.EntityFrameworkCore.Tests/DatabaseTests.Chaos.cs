@@ -61,18 +61,21 @@ public abstract partial class DatabaseTests
         await RocketMQChaos.RunAsync(new() { Replay = faults }, async run =>
         {
             var shop = await StartInChaosAsync(run);
-            await shop.CallAsync(static async (services, token) =>
-            {
-                var db = services.GetRequiredService<ShopDb>();
-                if (await db.Orders.AnyAsync(token)) return;
-                foreach (var id in (int[])[1, 2]) _ = (db.Add(new Order(id)), db.Publish(new OrderPlaced(id)));
-                await db.SaveChangesAsync(token);
-            });
+            await PlaceOnceAsync(shop, 1, 2);
             await run.SettleAsync();
             Assert.Equal([1, 2], await ParcelsOfAsync(shop));
             Assert.Equal(2, (await run.Server.GetMessagesAsync("Parcels", Ct)).DistinctBy(static message => message.MessageId).Count());
         });
     }
+
+    /// <summary>A crash repeats the call, which then places nothing again.</summary>
+    private protected static Task PlaceOnceAsync(RocketMQChaosService shop, params int[] ids) => shop.CallAsync(async (services, token) =>
+    {
+        var db = services.GetRequiredService<ShopDb>();
+        if (await db.Orders.AnyAsync(token)) return;
+        foreach (var id in ids) _ = (db.Add(new Order(id)), db.Publish(new OrderPlaced(id)));
+        await db.SaveChangesAsync(token);
+    });
 
     private protected static Task<List<int>> ParcelsOfAsync(RocketMQChaosService shop) => shop.QueryAsync(static (services, token) =>
         services.GetRequiredService<ShopDb>().Parcels.Select(static parcel => parcel.OrderId).OrderBy(static id => id).ToListAsync(token));
@@ -94,10 +97,9 @@ public abstract partial class DatabaseTests
             var builder = Host.CreateEmptyApplicationBuilder(null);
             builder.Configuration["ConnectionStrings:rocketmq"] = connectionString;
             site.AddContext<ShopDb>(builder);
-            builder.Services.AddSingleton(new Script());
             if (interceptor is not null) builder.Services.ConfigureDbContext<ShopDb>(options => options.AddInterceptors(interceptor));
             builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.LeaseTime = lease ?? outbox.LeaseTime);
-            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
+            Packing(new Script())(builder);
             return builder.Build();
         });
     }

@@ -19,9 +19,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task After_a_look_at_an_empty_outbox_a_message_waits_for_one_read_of_rows()
     {
-        await using var site = await StartAsync();
         var (queries, readsBeforeSend) = (new FinishedQueries(), -1);
-        var shop = await site.StartAsync(builder =>
+        var shop = await Site.StartAsync(builder =>
         {
             builder.Services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(queries));
             builder.BeforeSends(_ => Task.FromResult(readsBeforeSend = queries.Texts.Count(ReadsRows)));
@@ -43,8 +42,7 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_kept_context_serves_one_statement_at_a_time_of_its_own_flow_until_one_fails()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartBareAsync(static _ => { });
+        var shop = await Site.StartBareAsync(static _ => { });
         var contexts = new ContextSource(shop.Services, typeof(ShopDb));
         await using var kept = new KeptContext();
         contexts.Use(kept);
@@ -77,9 +75,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_relay_holds_no_connection_while_it_sends_or_waits()
     {
-        await using var site = await StartAsync();
         var (connections, openDuringSend) = (new OpenConnections(), -1);
-        var shop = await site.StartAsync(builder =>
+        var shop = await Site.StartAsync(builder =>
         {
             builder.Services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(connections));
             builder.BeforeSends(async _ =>
@@ -99,7 +96,6 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_stop_does_not_wait_for_a_query_that_ignores_its_cancellation()
     {
-        await using var site = await StartAsync();
         var (hangs, hanging, answer) = (false, 0, new TaskCompletionSource());
         var stuck = new BeforeQueries("ORDER BY", _ =>
         {
@@ -107,7 +103,7 @@ public abstract partial class DatabaseTests
             Interlocked.Increment(ref hanging);
             return answer.Task;
         });
-        var shop = await site.StartAsync(
+        var shop = await Site.StartAsync(
             builder => builder.Services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(stuck)),
             static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
         await shop.PublishAsync(null, 1);
@@ -127,13 +123,12 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task The_lease_is_taken_and_released_in_a_model_that_converts_all_texts()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartBareAsync(builder =>
+        var shop = await Site.StartBareAsync(builder =>
         {
-            site.AddContext<CapitalsDb>(builder);
+            Site.AddContext<CapitalsDb>(builder);
             builder.AddRocketMQOutbox<CapitalsDb>("rocketmq");
         });
-        await using var db = site.Open();
+        await using var db = Site.Open();
         var free = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "ROCKETMQ" && row.Owner == null);
 
         for (var id = 1; id <= 2; id++)
@@ -143,11 +138,11 @@ public abstract partial class DatabaseTests
                 own.Publish(new OrderPlaced(id));
                 return own.SaveChangesAsync();
             });
-            await site.RocketMQ.WaitForMessagesAsync("Orders", id, cancellationToken: Ct);
+            await Site.RocketMQ.WaitForMessagesAsync("Orders", id, cancellationToken: Ct);
             await Eventually.TrueAsync("a free lease", () => free.AnyAsync(Ct));
         }
 
-        Assert.Equal([1, 2], (await site.IdsAsync()).Order());
+        Assert.Equal([1, 2], (await Site.IdsAsync()).Order());
     }
 
     private sealed class CapitalsDb(DbContextOptions<CapitalsDb> options) : DbContext(options)

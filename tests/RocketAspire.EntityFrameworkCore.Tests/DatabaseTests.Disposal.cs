@@ -13,8 +13,7 @@ public abstract partial class DatabaseTests
     [InlineData(true)]
     public async Task The_save_after_a_disposed_transaction_stores_none_of_its_messages(bool loadsFirst)
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         await shop.SaveAsync(static db => db.Add(new Parcel(0, 0)));
         await shop.RetryAsync(async db =>
         {
@@ -30,15 +29,14 @@ public abstract partial class DatabaseTests
             await db.SaveChangesAsync(Ct);
         });
 
-        await site.AssertPlacedAsync();
-        Assert.Equal([-1], await site.ParcelsAsync());
+        await Site.AssertPlacedAsync();
+        Assert.Equal([-1], await Site.ParcelsAsync());
     }
 
     [Fact]
     public async Task A_retry_that_decides_otherwise_stores_only_its_own_message()
     {
-        await using var site = await StartAsync();
-        var (shop, attempts) = (await StartWithEventsAsync(site), 0);
+        var (shop, attempts) = (await StartWithEventsAsync(Site), 0);
         await shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -50,14 +48,13 @@ public abstract partial class DatabaseTests
             await transaction.CommitAsync(Ct);
         });
 
-        await site.AssertPlacedAsync(2);
+        await Site.AssertPlacedAsync(2);
     }
 
     [Fact]
     public async Task A_retry_that_would_skip_an_undone_save_does_not_succeed()
     {
-        await using var site = await StartAsync();
-        var (shop, attempts) = (await StartWithEventsAsync(site), 0);
+        var (shop, attempts) = (await StartWithEventsAsync(Site), 0);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -71,14 +68,13 @@ public abstract partial class DatabaseTests
         }));
 
         Assert.Contains("ChangeTracker.Clear()", refusal.Message);
-        await site.AssertPlacedAsync();
+        await Site.AssertPlacedAsync();
     }
 
     [Fact]
     public async Task A_commit_of_the_raw_transaction_does_not_lose_its_message_in_silence()
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
         {
             await using (var transaction = await db.Database.BeginTransactionAsync(Ct))

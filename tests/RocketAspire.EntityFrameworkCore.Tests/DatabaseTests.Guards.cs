@@ -13,8 +13,7 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task An_event_of_an_undone_save_is_refused_in_each_order_of_registration(bool isOutboxFirst)
     {
-        await using var site = await StartAsync();
-        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst), 0);
+        var (shop, attempts) = (await StartWithEventsAsync(Site, isOutboxFirst), 0);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RequestAsync<ShopDb>(db =>
         {
             db.Add(new Order(1));
@@ -37,9 +36,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task The_commits_of_a_job_store_their_own_messages_and_not_that_of_a_disposed_transaction()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(static db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var shop = await Site.StartAsync();
+        await shop.RetryAsync(static async db =>
         {
             foreach (var id in (int[])[1, 2, 3, 4])
             {
@@ -48,10 +46,10 @@ public abstract partial class DatabaseTests
                 db.Publish(new OrderPlaced(id), "job");
                 if (id != 2) await transaction.CommitAsync(Ct);
             }
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 3, 4], await site.IdsAsync());
+        Assert.Equal([1, 3, 4], await Site.IdsAsync());
     }
 
     private protected static Task<IHost> StartWithEventsAsync(Site site, bool isOutboxFirst = false) => site.StartBareAsync(builder =>

@@ -21,14 +21,13 @@ public abstract partial class DatabaseTests
     [InlineData("outside")]
     public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
     {
-        await using var site = await StartAsync();
         List<int> ids = [.. Enumerable.Range(1, Math.Max(7, LawSeeds / 20))];
-        foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
-        await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
+        foreach (var id in ids.Concat(ids)) await Site.RocketMQ.SendAsync(Placed(id), Ct);
+        await Site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
 
-        Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct));
-        await using var db = site.Open();
-        Assert.Equal(ids, await site.ParcelsAsync());
+        Assert.Empty(await Site.RocketMQ.RunRetriesAsync("Orders", "parcels", cancellationToken: Ct));
+        await using var db = Site.Open();
+        Assert.Equal(ids, await Site.ParcelsAsync());
         Assert.Equal(ids.Count, await db.Orders.CountAsync(Ct));
         Assert.Equal(ids, (await db.GetOutboxMessagesAsync(Ct)).Select(static message => message.Read<ParcelPacked>().OrderId).Order());
 
@@ -51,12 +50,11 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_commit_stores_a_message_that_follows_the_last_save_unless_other_changes_are_unsaved(bool isFromServices)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await using var own = site.Open();
+        var shop = await Site.StartAsync();
+        await using var own = Site.Open();
         await (isFromServices ? shop.RequestAsync<ShopDb>(PlaceAsync) : PlaceAsync(own));
 
-        var sent = await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
+        var sent = await Site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
         Assert.Equal(1, Assert.Single(sent).Read<OrderPlaced>().Id);
         Assert.Equal([1], await own.Orders.Select(static order => order.Id).ToListAsync(Ct));
 
@@ -80,12 +78,11 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_commit_stores_a_message_of_an_interceptor_that_is_added_after_the_outbox(bool isSynchronous)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(static builder =>
+        var shop = await Site.StartAsync(static builder =>
             builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new TransactionEvents())));
         foreach (var id in (int[])[1, 2])
         {
-            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            await shop.RetryAsync(async db =>
             {
                 await using var transaction = await db.Database.BeginTransactionAsync(Ct);
                 db.Add(new Order(id));
@@ -93,12 +90,12 @@ public abstract partial class DatabaseTests
                 TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(id), "one key"));
                 if (isSynchronous) transaction.Commit();
                 else await transaction.CommitAsync(Ct);
-            }));
+            });
         }
 
         await shop.WaitForAsync(pending: 0);
-        Assert.Equal([1, 2], await site.IdsAsync());
-        Assert.False(site.Logs.Contains("hasn't saved"));
+        Assert.Equal([1, 2], await Site.IdsAsync());
+        Assert.False(Site.Logs.Contains("hasn't saved"));
     }
 
     [Theory]
@@ -106,14 +103,13 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_rollback_keeps_the_message_that_an_interceptor_publishes_about_it(bool isAddedFirst)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartBareAsync(builder =>
+        var shop = await Site.StartBareAsync(builder =>
         {
             if (isAddedFirst) AddInterceptor(builder);
             builder.AddRocketMQOutbox<ShopDb>("rocketmq");
             if (!isAddedFirst) AddInterceptor(builder);
         });
-        await shop.RequestAsync<ShopDb>(static db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        await shop.RetryAsync(static async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             await transaction.CreateSavepointAsync("attempt", Ct);
@@ -121,10 +117,10 @@ public abstract partial class DatabaseTests
             TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(2)));
             transaction.RollbackToSavepoint("attempt");
             await transaction.CommitAsync(Ct);
-        }));
+        });
 
         await shop.WaitForAsync(pending: 0);
-        Assert.Equal([2], await site.IdsAsync());
+        Assert.Equal([2], await Site.IdsAsync());
 
         static void AddInterceptor(HostApplicationBuilder builder) =>
             builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new TransactionEvents()));
@@ -135,11 +131,10 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_message_that_a_commit_outside_of_EF_leaves_unsaved_is_logged_and_a_withdrawn_one_is_not(bool isPooled)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartBareAsync(builder =>
+        var shop = await Site.StartBareAsync(builder =>
         {
-            if (isPooled) site.AddContext<GuestDb>(builder);
-            else builder.Services.AddDbContext<GuestDb>(site.UseDatabase);
+            if (isPooled) Site.AddContext<GuestDb>(builder);
+            else builder.Services.AddDbContext<GuestDb>(Site.UseDatabase);
             builder.AddRocketMQOutbox<GuestDb>("rocketmq");
         });
         foreach (var isWithdrawn in (bool[])[true, false])
@@ -153,16 +148,15 @@ public abstract partial class DatabaseTests
                 await foreign.CommitAsync(Ct);
                 if (isWithdrawn) db.ChangeTracker.Clear();
             });
-            Assert.Equal(!isWithdrawn, site.Logs.Contains("GuestDb has given up 1 published messages that it hasn't saved"));
+            Assert.Equal(!isWithdrawn, Site.Logs.Contains("GuestDb has given up 1 published messages that it hasn't saved"));
         }
     }
 
     [Fact]
     public async Task A_rollback_to_a_savepoint_withdraws_its_message_and_leaves_equal_ones_of_other_rounds()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var shop = await Site.StartAsync();
+        await shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             foreach (var round in (int[])[1, 2, 3])
@@ -175,10 +169,10 @@ public abstract partial class DatabaseTests
             }
 
             await transaction.CommitAsync(Ct);
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 1], await site.IdsAsync());
+        Assert.Equal([1, 1], await Site.IdsAsync());
     }
 
     [Theory]
@@ -186,9 +180,8 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_message_for_saved_changes_survives_a_later_savepoint_and_fails_the_commit_when_Clear_drops_it(bool usesSavepoint)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var shop = await Site.StartAsync();
+        await shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             db.Add(new Order(1));
@@ -205,17 +198,16 @@ public abstract partial class DatabaseTests
             db.ChangeTracker.Clear();
             if (usesSavepoint) await transaction.CommitAsync(Ct);
             else await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync(Ct));
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal(usesSavepoint ? 1 : 0, (await site.IdsAsync()).Count);
+        Assert.Equal(usesSavepoint ? 1 : 0, (await Site.IdsAsync()).Count);
     }
 
     [Fact]
     public async Task A_middleware_that_repeats_a_successful_handler_keeps_both_effects_and_is_reported()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(static builder =>
+        var shop = await Site.StartAsync(static builder =>
         {
             builder.Services.AddSingleton(new Script());
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer =>
@@ -225,31 +217,29 @@ public abstract partial class DatabaseTests
                     return await next(call, token);
                 }));
         });
-        await site.RocketMQ.SendAsync(Placed(1), Ct);
+        await Site.RocketMQ.SendAsync(Placed(1), Ct);
 
-        await SettleAsync(site, shop);
-        Assert.Equal([1, 1], await site.ParcelsAsync());
-        Assert.True(site.Logs.Contains("calls the handler again after it has succeeded"));
+        await SettleAsync(Site, shop);
+        Assert.Equal([1, 1], await Site.ParcelsAsync());
+        Assert.True(Site.Logs.Contains("calls the handler again after it has succeeded"));
     }
 
     [Fact]
     public async Task A_message_of_a_context_made_with_new_for_an_unknown_connection_is_reported()
     {
-        await using var site = await StartAsync();
-        await using var db = site.Open();
+        await using var db = Site.Open();
         db.PublishTo("typo", new OrderPlaced(1));
         await db.SaveChangesAsync(Ct);
 
-        await site.StartAsync(outbox: static outbox => outbox.DegradedAfter = TimeSpan.FromMilliseconds(10));
-        await Eventually.TrueAsync("the warning", () => site.Logs.Contains("for the connection '?TYPO'"));
+        await Site.StartAsync(outbox: static outbox => outbox.DegradedAfter = TimeSpan.FromMilliseconds(10));
+        await Eventually.TrueAsync("the warning", () => Site.Logs.Contains("for the connection '?TYPO'"));
     }
 
     [Fact]
     public async Task Dapper_and_a_message_share_a_transaction_in_a_request_and_in_a_handler()
     {
-        await using var site = await StartAsync();
-        await using var reader = site.Open();
-        var shop = await site.StartAsync(Packing(new Script(static async (db, call) =>
+        await using var reader = Site.Open();
+        var shop = await Site.StartAsync(Packing(new Script(static async (db, call) =>
         {
             await DapperSnippets.PackAsync(db, -call);
             return call == 1 ? ConsumeResult.RetryLater : ConsumeResult.Success;
@@ -259,8 +249,8 @@ public abstract partial class DatabaseTests
 
         await Eventually.TrueAsync("the parcel", async () =>
         {
-            await site.RocketMQ.AdvanceAsync(TimeSpan.FromMinutes(1), Ct);
-            return (await site.ParcelsAsync()).Count > 0;
+            await Site.RocketMQ.AdvanceAsync(TimeSpan.FromMinutes(1), Ct);
+            return (await Site.ParcelsAsync()).Count > 0;
         });
         Assert.Equal([-2, 1], await reader.Orders.Select(static order => order.Id).OrderBy(static id => id).ToListAsync(Ct));
     }

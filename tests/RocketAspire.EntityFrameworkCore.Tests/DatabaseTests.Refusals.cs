@@ -15,9 +15,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task The_outbox_stores_a_message_exactly_if_its_transaction_commits()
     {
-        await using var site = await StartAsync();
-        IHost[] shops = [await StartWithEventsAsync(site), await StartWithEventsAsync(site, isOutboxFirst: true)];
-        await using var reader = site.Open();
+        IHost[] shops = [await StartWithEventsAsync(Site), await StartWithEventsAsync(Site, isOutboxFirst: true)];
+        await using var reader = Site.Open();
         var (messages, refusals) = (0, 0);
         for (var seed = 1; seed <= LawSeeds; seed++)
         {
@@ -28,7 +27,7 @@ public abstract partial class DatabaseTests
                 return sequence.RunAsync();
             });
 
-            sequence.Check(await site.StoredAsync(), await reader.Orders.Select(static order => order.Id).ToListAsync(Ct));
+            sequence.Check(await Site.StoredAsync(), await reader.Orders.Select(static order => order.Id).ToListAsync(Ct));
             messages += await reader.Set<OutboxRow>().ExecuteDeleteAsync(Ct);
             refusals += sequence.Refusals;
             await reader.Orders.ExecuteDeleteAsync(Ct);
@@ -42,17 +41,16 @@ public abstract partial class DatabaseTests
     [MemberData(nameof(Remedies))]
     public async Task The_outbox_refuses_a_program_until_it_follows_the_remedy(string remedy)
     {
-        await using var site = await StartAsync();
-        var (shop, program) = (await StartWithEventsAsync(site), RefusedPrograms.ByRemedy[remedy]);
+        var (shop, program) = (await StartWithEventsAsync(Site), RefusedPrograms.ByRemedy[remedy]);
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(db => program(db, false)));
         Assert.Contains(remedy, refusal.Message);
-        await site.AssertPlacedAsync();
+        await Site.AssertPlacedAsync();
 
-        site.Logs.Clear();
+        Site.Logs.Clear();
         await shop.RetryAsync(db => program(db, true));
-        await site.AssertPlacedAsync(1);
-        Assert.False(site.Logs.Contains("hasn't saved"));
+        await Site.AssertPlacedAsync(1);
+        Assert.False(Site.Logs.Contains("hasn't saved"));
     }
 
     [Theory]
@@ -61,8 +59,7 @@ public abstract partial class DatabaseTests
     [InlineData("another value")]
     public async Task After_a_conflict_the_outbox_accepts_only_the_same_work(string second)
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         await shop.RequestAsync<ShopDb>(async db =>
         {
             var parcel = db.Add(new Parcel(0, 1));
@@ -76,14 +73,13 @@ public abstract partial class DatabaseTests
             Assert.Equal(second == "another value", error is InvalidOperationException);
         });
 
-        Assert.Equal(second == "another value" ? [] : [1], await site.StoredAsync());
+        Assert.Equal(second == "another value" ? [] : [1], await Site.StoredAsync());
     }
 
     [Fact]
     public async Task The_outbox_reports_an_event_after_a_save_outside_a_transaction()
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.SaveAsync(static db =>
         {
             db.Add(new Order(1));
@@ -99,8 +95,7 @@ public abstract partial class DatabaseTests
     [InlineData("the connection")]
     public async Task The_outbox_stops_the_commit_of_another_context_in_its_transaction(string beginner)
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
 
         var unsaved = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: false, rollsBack: false));
         var undone = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: true, rollsBack: true));
@@ -108,11 +103,11 @@ public abstract partial class DatabaseTests
 
         Assert.Contains("before the commit", unsaved.Message);
         Assert.Contains("before another context uses the transaction", undone.Message);
-        await site.AssertPlacedAsync(1);
+        await Site.AssertPlacedAsync(1);
 
         Task PlaceAsync(bool saves, bool rollsBack) => shop.RetryAsync(async db =>
         {
-            await using var other = site.Open();
+            await using var other = Site.Open();
             await db.Database.OpenConnectionAsync(Ct);
             other.Database.SetDbConnection(db.Database.GetDbConnection());
             var owner = beginner == "the other context" ? other : db;
@@ -132,8 +127,7 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task The_outbox_checks_the_commit_after_a_save_whose_failure_EF_does_not_report()
     {
-        await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site);
+        var shop = await StartWithEventsAsync(Site);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(static async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -147,19 +141,18 @@ public abstract partial class DatabaseTests
         }));
 
         Assert.Contains("has left the change tracker", refusal.Message);
-        await site.AssertPlacedAsync();
+        await Site.AssertPlacedAsync();
     }
 
     [Fact]
     public async Task A_context_made_with_new_saves_its_events_and_follows_the_same_rules()
     {
-        await using var site = await StartAsync();
-        var options = new DbContextOptionsBuilder<ShopDb>(site.OptionsOf<ShopDb>());
+        var options = new DbContextOptionsBuilder<ShopDb>(Site.OptionsOf<ShopDb>());
         await using var db = new ShopDb(options.AddInterceptors(new DomainEvents(), new TransactionEvents()).Options);
         db.Add(new Order(1));
         DomainEvents.RaiseBeforeSave(db, () => db.Publish(new OrderPlaced(1)));
         await db.SaveChangesAsync(Ct);
-        await site.AssertPlacedAsync(1);
+        await Site.AssertPlacedAsync(1);
 
         await using var transaction = await db.Database.BeginTransactionAsync(Ct);
         TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(2)));

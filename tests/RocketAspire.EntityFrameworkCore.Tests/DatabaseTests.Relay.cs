@@ -18,8 +18,7 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task Three_instances_send_each_message_once_and_those_of_a_key_in_order()
     {
-        await using var site = await StartAsync();
-        IHost[] shops = [await site.StartAsync(), await site.StartAsync(), await site.StartAsync()];
+        IHost[] shops = [await Site.StartAsync(), await Site.StartAsync(), await Site.StartAsync()];
         string[] keys = ["ann", "bob"];
         await Task.WhenAll(keys.Select(async key =>
         {
@@ -27,7 +26,7 @@ public abstract partial class DatabaseTests
         }));
 
         await shops[0].WaitForAsync(0);
-        foreach (var key in keys) Assert.Equal(Enumerable.Range(0, 60), await site.IdsAsync(key: key));
+        foreach (var key in keys) Assert.Equal(Enumerable.Range(0, 60), await Site.IdsAsync(key: key));
     }
 
     /// <param name="noticesPause">False: the relay's clock has stood still, so it takes its lease for valid.</param>
@@ -36,19 +35,18 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task A_paused_relay_is_replaced_and_later_only_repeats_messages(bool noticesPause)
     {
-        await using var site = await StartAsync();
         var (clock, hangs, resumes) = (new ManualTimeProvider(TestClock.Now), false, new TaskCompletionSource());
-        var paused = await site.StartAsync(builder =>
+        var paused = await Site.StartAsync(builder =>
         {
             builder.Services.AddSingleton<TimeProvider>(clock);
             builder.BeforeSends(_ => (hangs = true, resumes.Task).Task);
         }, static outbox => outbox.LeaseTime = TimeSpan.FromHours(1));
         await paused.PublishAsync("ann", 1, 2, 3);
         await Eventually.TrueAsync("the first send", () => hangs);
-        var other = await site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromMilliseconds(300));
+        var other = await Site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromMilliseconds(300));
         await other.PublishAsync("ann", 4);
         await other.WaitForAsync(0);
-        await using var db = site.Open();
+        await using var db = Site.Open();
         // The other relay seems to be sending. The paused one must not release its lease, and may take it only after the lease time.
         await other.StopAsync(Ct);
         await db.Set<OutboxLeaseRow>().ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, "other"), Ct);
@@ -56,12 +54,12 @@ public abstract partial class DatabaseTests
 
         if (noticesPause) clock.Jump(TimeSpan.FromHours(2));
         resumes.SetResult();
-        await site.RocketMQ.WaitForMessagesAsync("Orders", noticesPause ? 5 : 7, cancellationToken: Ct);
+        await Site.RocketMQ.WaitForMessagesAsync("Orders", noticesPause ? 5 : 7, cancellationToken: Ct);
         await paused.StopAsync(Ct);
         if (!noticesPause) Assert.Equal("other", (await db.Set<OutboxLeaseRow>().FindAsync(["rocketmq"], Ct))!.Owner);
         await db.Set<OutboxLeaseRow>().ExecuteDeleteAsync(Ct);
-        await (await site.StartAsync()).WaitForAsync(0);
-        var ids = await site.IdsAsync();
+        await (await Site.StartAsync()).WaitForAsync(0);
+        var ids = await Site.IdsAsync();
         Assert.Equal([1, 2, 3, 4, 5], ids.Distinct());
         Assert.Equal((int[])(noticesPause ? [1, 5] : [1, 2, 3, 5]), ids[^(noticesPause ? 2 : 4)..]);
     }
@@ -69,15 +67,14 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_relay_takes_the_lease_of_an_ended_process_of_its_machine_at_once_but_only_at_its_first_look()
     {
-        await using var site = await StartAsync();
-        await using var db = site.Open();
+        await using var db = Site.Open();
         var ended = RelayOwner.Of(processId: int.MaxValue);
         db.Add(new OutboxLeaseRow { Connection = "rocketmq", Owner = ended });
         await db.SaveChangesAsync(Ct);
-        var shop = await site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromDays(1));
+        var shop = await Site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromDays(1));
         await shop.PublishAsync("ann", 1);
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
 
         var lease = db.Set<OutboxLeaseRow>().Where(static row => row.Connection == "rocketmq");
         await shop.StopAsync(Ct);
@@ -95,8 +92,7 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_refused_message_blocks_only_its_key_shows_in_health_and_metrics_and_can_be_discarded()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Instances.RefuseFlagged);
+        var shop = await Site.StartAsync(Instances.RefuseFlagged);
         var gauges = new ConcurrentDictionary<string, double>();
         using var listener = new MeterListener();
         var meters = shop.Services.GetRequiredService<IMeterFactory>();
@@ -118,7 +114,7 @@ public abstract partial class DatabaseTests
         await shop.PublishAsync(null, 6);
 
         await shop.WaitForAsync(3, failed: 1);
-        Assert.Equal([1, 5, 6], (await site.IdsAsync()).Order());
+        Assert.Equal([1, 5, 6], (await Site.IdsAsync()).Order());
         var failure = Assert.Single(await shop.Outbox().GetFailuresAsync(cancellationToken: Ct));
         Assert.Equal(("Orders", "ann", true), (failure.Topic, failure.ShardingKey, failure.IsRefused));
         var health = await shop.HealthAsync();
@@ -134,7 +130,7 @@ public abstract partial class DatabaseTests
         Assert.False(await shop.Outbox().DiscardAsync(failure.Id + 1, Ct));
         Assert.True(await shop.Outbox().DiscardAsync(failure.Id, Ct));
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 3, 4], await site.IdsAsync(key: "ann"));
+        Assert.Equal([1, 3, 4], await Site.IdsAsync(key: "ann"));
         Assert.Equal(HealthStatus.Healthy, (await shop.HealthAsync()).Status);
     }
 
@@ -143,17 +139,16 @@ public abstract partial class DatabaseTests
     [InlineData(ResponseCode.NoPermission)]
     public async Task A_retry_sends_a_refused_message_before_the_later_ones_of_its_key(int refusal)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = outbox.MaxRetryDelay = TimeSpan.FromDays(1));
-        site.RocketMQ.Broker.Requests.Refuse(refusal);
+        var shop = await Site.StartAsync(outbox: static outbox => outbox.PollInterval = outbox.MaxRetryDelay = TimeSpan.FromDays(1));
+        Site.RocketMQ.Broker.Requests.Refuse(refusal);
         await shop.PublishAsync("ann", 1, 2);
         await shop.WaitForAsync(2, failed: 1);
-        site.RocketMQ.Broker.Requests.Heal();
+        Site.RocketMQ.Broker.Requests.Heal();
         await shop.PublishAsync("ann", 3);
 
         Assert.True(await shop.Outbox().RetryAsync((await shop.Outbox().GetFailuresAsync(1, Ct))[0].Id, Ct));
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 2, 3], await site.IdsAsync());
+        Assert.Equal([1, 2, 3], await Site.IdsAsync());
     }
 
     [Fact]
@@ -183,15 +178,14 @@ public abstract partial class DatabaseTests
     [InlineData(false, 100)]
     public async Task The_rows_of_a_key_share_requests_and_go_alone_when_the_broker_refuses_a_batch(bool takesBatches, int alone)
     {
-        await using var site = await StartAsync();
         var sends = 0;
-        var shop = await site.StartAsync(builder => builder.BeforeSends(_ => Task.FromResult(Interlocked.Increment(ref sends))));
-        if (!takesBatches) site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal, null, RequestCode.SendBatchMessage);
+        var shop = await Site.StartAsync(builder => builder.BeforeSends(_ => Task.FromResult(Interlocked.Increment(ref sends))));
+        if (!takesBatches) Site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal, null, RequestCode.SendBatchMessage);
         List<string> ids = [];
         await shop.SaveAsync(db => ids.AddRange(Enumerable.Range(0, 100).Select(id => db.Publish(new OrderPlaced(id), "ann"))));
 
         await shop.WaitForAsync(0);
-        var stored = await site.RocketMQ.GetMessagesAsync("Orders", Ct);
+        var stored = await Site.RocketMQ.GetMessagesAsync("Orders", Ct);
         Assert.Equal(ids, stored.OrderBy(static message => message.QueueOffset).Select(static message => message.MessageId));
         Assert.Equal(alone, sends);
     }
@@ -199,29 +193,27 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_relay_whose_reads_outlast_its_lease_still_sends()
     {
-        await using var site = await StartAsync();
         var (clock, lease) = (new ManualTimeProvider(TestClock.Now), TimeSpan.FromMilliseconds(100));
         var slow = new BeforeQueries(nameof(OutboxRow.SizeBytes), _ =>
         {
             clock.Advance(lease);
             return Task.CompletedTask;
         });
-        var shop = await site.StartAsync(
+        var shop = await Site.StartAsync(
             builder => builder.Services.AddSingleton<TimeProvider>(clock).ConfigureDbContext<ShopDb>(db => db.AddInterceptors(slow)),
             outbox => outbox.LeaseTime = lease);
         await shop.PublishAsync(null, 1);
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_topic_whose_sends_time_out_gets_a_pause_and_then_its_messages_in_order()
     {
-        await using var site = await StartAsync();
-        await site.RocketMQ.CreateTopicAsync("Stuck", cancellationToken: Ct);
+        await Site.RocketMQ.CreateTopicAsync("Stuck", cancellationToken: Ct);
         var (clock, sends) = (new ManualTimeProvider(TestClock.Now), 0);
-        var shop = await site.StartAsync(builder =>
+        var shop = await Site.StartAsync(builder =>
         {
             builder.Services.AddSingleton<TimeProvider>(clock);
             builder.BeforeSends(message =>
@@ -246,7 +238,7 @@ public abstract partial class DatabaseTests
             return false;
         });
         await shop.WaitForAsync(0);
-        Assert.Equal([2, 3], (await site.IdsAsync("Stuck", "bob")).Distinct());
+        Assert.Equal([2, 3], (await Site.IdsAsync("Stuck", "bob")).Distinct());
     }
 
     [Theory]
@@ -283,9 +275,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_postponed_message_does_not_fail_in_an_outage()
     {
-        await using var site = await StartAsync();
         var offers = 0;
-        var shop = await site.StartAsync(
+        var shop = await Site.StartAsync(
             builder => builder.BeforeSends(_ => Interlocked.Increment(ref offers) == 1
                 ? Task.CompletedTask
                 : throw new RocketMQBrokerNotFoundException("broker-a")),
@@ -300,45 +291,42 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_delay_that_an_earlier_version_has_marked_as_refused_no_longer_blocks_its_key()
     {
-        await using var site = await StartAsync();
-        var old = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+        var old = await Site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
         await old.SaveAsync(static db => db.Publish(new OrderPlaced(1), "ann", TimeSpan.FromDays(14)));
-        await using var db = site.Open();
+        await using var db = Site.Open();
         await db.Set<OutboxRow>().ExecuteUpdateAsync(
             static set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash).SetProperty(static row => row.Attempts, 9)
                 .SetProperty(static row => row.IsRefused, true).SetProperty(static row => row.Error, "timer message illegal"),
             Ct);
         await old.PublishAsync("ann", 2);
 
-        await (await site.StartAsync()).WaitForAsync(1);
-        Assert.Equal([2], await site.IdsAsync());
+        await (await Site.StartAsync()).WaitForAsync(1);
+        Assert.Equal([2], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_row_stays_until_a_send_is_acknowledged()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: static outbox => outbox.MaxRetryDelay = TimeSpan.FromMilliseconds(20));
-        site.RocketMQ.Broker.Requests.Refuse(ResponseCode.SystemError);
+        var shop = await Site.StartAsync(outbox: static outbox => outbox.MaxRetryDelay = TimeSpan.FromMilliseconds(20));
+        Site.RocketMQ.Broker.Requests.Refuse(ResponseCode.SystemError);
         await shop.PublishAsync(null, 1);
         await shop.WaitForAsync(1, failed: 1);
         Assert.False((await shop.Outbox().GetFailuresAsync(1, Ct))[0].IsRefused);
 
-        site.RocketMQ.Broker.Requests.Heal();
+        Site.RocketMQ.Broker.Requests.Heal();
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_relay_does_not_delete_another_message_that_got_the_id_of_its_row()
     {
-        await using var site = await StartAsync();
-        await using var db = site.Open();
-        var shop = await site.StartAsync(builder => builder.BeforeSends(
+        await using var db = Site.Open();
+        var shop = await Site.StartAsync(builder => builder.BeforeSends(
             _ => db.Set<OutboxRow>().ExecuteUpdateAsync(static set => set.SetProperty(static row => row.MessageId, "restored"), Ct)));
         await shop.PublishAsync(null, 1);
 
         await shop.WaitForAsync(0);
-        Assert.Contains(await site.RocketMQ.GetMessagesAsync("Orders", Ct), static message => message.MessageId == "restored");
+        Assert.Contains(await Site.RocketMQ.GetMessagesAsync("Orders", Ct), static message => message.MessageId == "restored");
     }
 }

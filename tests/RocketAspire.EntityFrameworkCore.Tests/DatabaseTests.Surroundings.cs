@@ -14,12 +14,11 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_database_that_reports_no_row_counts_keeps_the_relay_and_its_repairs_working()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(static builder =>
+        var shop = await Site.StartAsync(static builder =>
             builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new NoCount())));
         await shop.PublishAsync(null, 1);
         await shop.WaitForAsync(0);
-        site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal);
+        Site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal);
         await shop.PublishAsync(null, 2);
         await shop.WaitForAsync(1, failed: 1);
 
@@ -31,28 +30,26 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_retry_time_from_a_clock_that_was_ahead_blocks_no_key()
     {
-        await using var site = await StartAsync();
-        await (await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true)).PublishAsync("ann", 1);
-        await using var db = site.Open();
+        await (await Site.StartAsync(outbox: static outbox => outbox.DisableRelay = true)).PublishAsync("ann", 1);
+        await using var db = Site.Open();
         var inAnHourMs = TestClock.Now.AddHours(1).ToUnixTimeMilliseconds();
         await db.Set<OutboxRow>().ExecuteUpdateAsync(
             set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash)
                 .SetProperty(static row => row.RetryAtMs, inAnHourMs),
             Ct);
 
-        await (await site.StartAsync()).WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        await (await Site.StartAsync()).WaitForAsync(0);
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_job_that_commits_and_stops_sends_its_messages_first()
     {
-        await using var site = await StartAsync();
-        var job = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        var job = await Site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
         await job.PublishAsync("ann", Enumerable.Range(0, 600));
         await job.StopAsync(Ct);
 
-        Assert.Equal(Enumerable.Range(0, 600), await site.IdsAsync());
+        Assert.Equal(Enumerable.Range(0, 600), await Site.IdsAsync());
     }
 
     [Fact]
@@ -83,17 +80,16 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task One_key_of_the_application_on_two_kinds_of_messages_causes_a_warning()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(static builder =>
+        var shop = await Site.StartAsync(static builder =>
         {
             builder.Services.AddSingleton(new Script());
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "placed || paid",
                 configureSettings: static consumer => consumer.UseInbox<ShopDb>(static message => message.MessageId));
         });
 
-        foreach (var tag in (string[])["placed", "paid"]) await site.RocketMQ.SendAsync(Placed(1) with { Tag = tag }, Ct);
-        await SettleAsync(site, shop);
-        Assert.True(site.Logs.Contains("have the same inbox key order-1"));
+        foreach (var tag in (string[])["placed", "paid"]) await Site.RocketMQ.SendAsync(Placed(1) with { Tag = tag }, Ct);
+        await SettleAsync(Site, shop);
+        Assert.True(Site.Logs.Contains("have the same inbox key order-1"));
     }
 
     [Theory]
@@ -101,8 +97,7 @@ public abstract partial class DatabaseTests
     [InlineData(false)]
     public async Task One_id_on_two_kinds_of_messages_fails_the_second_delivery(bool isBatch)
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Packing(new Script()));
+        var shop = await Site.StartAsync(Packing(new Script()));
         var paid = RocketMQReceivedMessage.Create(Placed(1) with { Tag = "paid" });
         if (!isBatch) await HandleAsync(shop, new Script(), Received(1));
 
@@ -110,6 +105,6 @@ public abstract partial class DatabaseTests
             HandleAsync(shop, new Script(), isBatch ? [Received(1), paid] : [paid]));
         Assert.Contains("order-1 in Orders (paid) as a duplicate of order-1 in Orders (placed)", refusal.Message);
         await HandleAsync(shop, new Script(), Received(1), Received(1));
-        Assert.Equal([1], await site.ParcelsAsync());
+        Assert.Equal([1], await Site.ParcelsAsync());
     }
 }

@@ -21,14 +21,13 @@ public abstract partial class DatabaseTests
     [InlineData("interceptor", "transaction")]
     public async Task A_save_is_refused_in_the_database_of_a_tenant_and_accepted_at_another_address(string chooser, string kind)
     {
-        await using var site = await StartAsync();
         await using var other = await StartAsync();
-        var (main, north) = (AddressOf(site), AddressOf(other));
+        var (main, north) = (AddressOf(Site), AddressOf(other));
         // The tenant's database has the traces of a relay, as a copy of the main one would.
         await (await other.StartAsync()).PublishAsync(null, 9);
         await other.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
         await other.StopAsync();
-        var shop = await StartTenantsAsync(site, chooser, main);
+        var shop = await StartTenantsAsync(Site, chooser, main);
         await shop.PublishAsync(null, 1);
         await shop.WaitForAsync(0);
 
@@ -38,7 +37,7 @@ public abstract partial class DatabaseTests
         Assert.Contains("another database than the one that its relay reads", refusal.Message);
         await other.AssertPlacedAsync();
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 3], (await site.IdsAsync()).Order());
+        Assert.Equal([1, 3], (await Site.IdsAsync()).Order());
 
         async Task PlaceAsync(string address, int id)
         {
@@ -58,9 +57,8 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task An_instance_without_a_relay_saves_in_any_database()
     {
-        await using var site = await StartAsync();
         await using var other = await StartAsync();
-        var shop = await StartTenantsAsync(site, "options", AddressOf(site), hasRelay: false);
+        var shop = await StartTenantsAsync(Site, "options", AddressOf(Site), hasRelay: false);
         Tenant.Value = AddressOf(other);
         await shop.PublishAsync(null, 1);
 
@@ -70,22 +68,20 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_database_that_has_lost_the_mark_of_its_relay_still_takes_messages()
     {
-        await using var site = await StartAsync();
-        var shop = await StartTenantsAsync(site, "interceptor", AddressOf(site));
+        var shop = await StartTenantsAsync(Site, "interceptor", AddressOf(Site));
         await shop.PublishAsync(null, 1);
         await shop.WaitForAsync(0);
-        await using var db = site.Open();
+        await using var db = Site.Open();
         await db.Set<OutboxLeaseRow>().ExecuteDeleteAsync(Ct);
         await shop.PublishAsync(null, 2);
 
-        await site.RocketMQ.WaitForMessagesAsync("Orders", 2, cancellationToken: Ct);
+        await Site.RocketMQ.WaitForMessagesAsync("Orders", 2, cancellationToken: Ct);
     }
 
     [Fact]
     public async Task The_properties_that_an_interceptor_sets_at_Publish_win_over_those_from_the_relay()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(static builder => builder.AddRocketMQProducer(
+        var shop = await Site.StartAsync(static builder => builder.AddRocketMQProducer(
             "rocketmq", configureOptions: static (_, options) => options with { Interceptors = [new TenantStamp()] }));
         await shop.SaveAsync(static db =>
         {
@@ -97,7 +93,7 @@ public abstract partial class DatabaseTests
             }
         });
 
-        var sent = (await site.RocketMQ.WaitForMessagesAsync("Orders", 3, cancellationToken: Ct)).OrderBy(static one => one.QueueOffset);
+        var sent = (await Site.RocketMQ.WaitForMessagesAsync("Orders", 3, cancellationToken: Ct)).OrderBy(static one => one.QueueOffset);
         Assert.Equal(["north", "south", "east"], sent.Select(static message => message.Property("tenant")));
         Assert.All(sent, static message => Assert.Equal("yes", message.Property("relayed")));
     }

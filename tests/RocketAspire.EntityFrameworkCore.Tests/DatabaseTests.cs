@@ -15,13 +15,23 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>The rules of the outbox and the inbox, which hold on each database. This part is about publishing.</summary>
-public abstract partial class DatabaseTests
+public abstract partial class DatabaseTests : IAsyncLifetime
 {
+    private protected Site Site { get; private set; } = null!;
+
+    public async ValueTask InitializeAsync() => Site = await StartAsync();
+
+    public virtual ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        // A test has no site when it is skipped for a missing database server.
+        return Site?.DisposeAsync() ?? default;
+    }
+
     [Fact]
     public async Task A_message_is_saved_with_its_order_or_not_at_all_and_a_repeated_save_stores_it_once()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
+        var shop = await Site.StartAsync();
         await shop.SaveAsync(static db => db.Add(new Order(1)));
         await shop.RequestAsync<ShopDb>(async db =>
         {
@@ -29,7 +39,7 @@ public abstract partial class DatabaseTests
             db.Publish(new OrderPlaced(2));
             await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
             Assert.Equal(0, (await shop.Outbox().GetStatusAsync(Ct)).Pending);
-            Assert.Empty(await site.IdsAsync());
+            Assert.Empty(await Site.IdsAsync());
             db.ChangeTracker.Clear();
             db.Add(new Order(2));
             db.Publish(new OrderPlaced(2));
@@ -38,7 +48,7 @@ public abstract partial class DatabaseTests
         });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([2], await site.IdsAsync());
+        Assert.Equal([2], await Site.IdsAsync());
     }
 
     [Theory]
@@ -47,8 +57,7 @@ public abstract partial class DatabaseTests
     [InlineData("unaccepted")]
     public async Task Code_that_is_repeated_after_a_failure_publishes_its_messages_once(string failure)
     {
-        await using var site = await StartAsync();
-        var (shop, attempts) = (await site.StartAsync(), 0);
+        var (shop, attempts) = (await Site.StartAsync(), 0);
         await shop.RetryAsync(async db =>
         {
             using var trace = new Activity("attempt").Start();
@@ -67,15 +76,14 @@ public abstract partial class DatabaseTests
         });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 1, 2], await site.IdsAsync());
+        Assert.Equal([1, 1, 2], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_cleared_context_publishes_with_the_same_entity_but_not_after_a_rollback_to_a_savepoint()
     {
-        await using var site = await StartAsync();
-        var (shop, order) = (await site.StartAsync(), new Order(1));
-        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var (shop, order) = (await Site.StartAsync(), new Order(1));
+        await shop.RetryAsync(async db =>
         {
             foreach (var commits in (bool[])[false, true])
             {
@@ -94,18 +102,17 @@ public abstract partial class DatabaseTests
             await db.SaveChangesAsync(Ct);
             await last.RollbackToSavepointAsync("before", Ct);
             Assert.Throws<InvalidOperationException>(() => db.Publish(new OrderPlaced(2)));
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1], await site.IdsAsync());
+        Assert.Equal([1], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_context_that_tracks_the_saves_of_a_failed_transaction_publishes_only_after_it_is_cleared()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        var shop = await Site.StartAsync();
+        await shop.RetryAsync(async db =>
         {
             await using (await db.Database.BeginTransactionAsync(Ct))
             {
@@ -132,10 +139,10 @@ public abstract partial class DatabaseTests
             await db.Database.UseTransactionAsync(null, Ct);
             db.Publish(new OrderPlaced(3), "ann");
             await db.SaveChangesAsync(Ct);
-        }));
+        });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 2, 3], await site.IdsAsync());
+        Assert.Equal([1, 2, 3], await Site.IdsAsync());
 
         static async Task<DbTransaction> BeginOutsideOfEFAsync(ShopDb db)
         {
@@ -149,12 +156,11 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task The_health_check_names_a_missing_lease_table()
     {
-        await using var site = await StartAsync();
-        await using var db = site.Open();
+        await using var db = Site.Open();
         var drop = $"DROP TABLE {new SqlNames(db, typeof(OutboxLeaseRow)).Table}";
         await db.Database.ExecuteSqlRawAsync(drop, Ct);
 
-        var health = await (await site.StartAsync()).HealthAsync();
+        var health = await (await Site.StartAsync()).HealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.Contains("RocketMQOutboxLease: add a migration", health.Description);
     }
@@ -162,14 +168,13 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_backlog_that_takes_too_long_to_count_is_only_degraded()
     {
-        await using var site = await StartAsync();
         var clock = new ManualTimeProvider(TestClock.Now);
         var slow = new BeforeQueries("count(", token =>
         {
             clock.Advance(TimeSpan.FromSeconds(5));
             return Task.Delay(Timeout.Infinite, token);
         });
-        var shop = await site.StartAsync(builder =>
+        var shop = await Site.StartAsync(builder =>
             builder.Services.AddSingleton<TimeProvider>(clock).ConfigureDbContext<ShopDb>(options => options.AddInterceptors(slow)));
         // A check's timeout runs in real time. On a busy machine, EF needs that long to prepare a context with new interceptors.
         await shop.RequestAsync<ShopDb>(static db => db.Set<OutboxLeaseRow>().AnyAsync(Ct));
@@ -182,30 +187,28 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task A_pooled_context_forgets_what_its_last_request_did_not_save()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+        var shop = await Site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
         await shop.RequestAsync<ShopDb>(static db => Task.FromResult(db.Publish(new OrderPlaced(1))));
         await shop.PublishAsync(null, 2);
 
-        await (await site.StartAsync()).WaitForAsync(0);
-        Assert.Equal([2], await site.IdsAsync());
+        await (await Site.StartAsync()).WaitForAsync(0);
+        Assert.Equal([2], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        var shop = await Site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
         foreach (var id in (int[])[1, 2, 3])
         {
-            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            await shop.RetryAsync(async db =>
             {
                 await using var transaction = await db.Database.BeginTransactionAsync(Ct);
                 db.Publish(new OrderPlaced(id), "ann");
                 await db.SaveChangesAsync(Ct);
-                Assert.DoesNotContain(id, await site.IdsAsync());
+                Assert.DoesNotContain(id, await Site.IdsAsync());
                 if (id != 2) await transaction.CommitAsync(Ct);
-            }));
+            });
             await shop.WaitForAsync(0);
         }
 
@@ -215,33 +218,31 @@ public abstract partial class DatabaseTests
             return Task.FromResult(db.SaveChanges());
         });
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 3, 4], await site.IdsAsync());
+        Assert.Equal([1, 3, 4], await Site.IdsAsync());
     }
 
     [Fact]
     public async Task A_save_whose_commit_loses_its_answer_has_one_effect()
     {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync(Packing(new Script()));
+        var shop = await Site.StartAsync(Packing(new Script()));
         await shop.RequestAsync<ShopDb>(db =>
         {
             db.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
             db.Publish(new OrderPlaced(1), "ann");
-            site.Commits.LoseNext();
+            Site.Commits.LoseNext();
             return db.SaveChangesAsync(Ct);
         });
 
-        await SettleAsync(site, shop);
-        Assert.Equal([1, 1], await site.IdsAsync());
-        Assert.Equal([1], await site.ParcelsAsync());
+        await SettleAsync(Site, shop);
+        Assert.Equal([1, 1], await Site.IdsAsync());
+        Assert.Equal([1], await Site.ParcelsAsync());
     }
 
     [Fact]
     public async Task A_message_keeps_its_id_members_delivery_time_and_trace_through_a_failed_attempt()
     {
-        await using var site = await StartAsync();
         var attempts = new List<RocketMQMessage>();
-        var shop = await site.StartAsync(builder => builder.BeforeSends(message =>
+        var shop = await Site.StartAsync(builder => builder.BeforeSends(message =>
         {
             attempts.Add(message);
             return attempts.Count == 1 ? throw new RocketMQBrokerNotFoundException(null) : Task.CompletedTask;
@@ -260,8 +261,8 @@ public abstract partial class DatabaseTests
         await shop.SaveAsync(db => id = db.Publish(message));
 
         await shop.WaitForAsync(0);
-        await site.RocketMQ.AdvanceAsync(TimeSpan.FromSeconds(2), Ct);
-        var received = Assert.Single(await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct));
+        await Site.RocketMQ.AdvanceAsync(TimeSpan.FromSeconds(2), Ct);
+        var received = Assert.Single(await Site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct));
         Assert.Equal((id, "placed", 7, "张三"), (received.MessageId, received.Tag, received.Flag, received.ShardingKey));
         Assert.Equal(message.Keys, received.Keys);
         Assert.Equal(message.Body.ToArray(), received.Body.ToArray());
@@ -275,16 +276,15 @@ public abstract partial class DatabaseTests
     [Fact]
     public async Task Two_contexts_on_one_database_send_to_two_clusters()
     {
-        await using var site = await StartAsync();
         await using var other = await Site.StartServerAsync();
-        var shop = await site.StartAsync(builder =>
+        var shop = await Site.StartAsync(builder =>
         {
             builder.Configuration["ConnectionStrings:other"] = other.ConnectionString;
             builder.AddKeyedRocketMQOutbox<ShopDb>("other");
             builder.AddKeyedRocketMQOutbox<BillingDb>("other", static outbox => outbox.PollInterval = TimeSpan.FromMilliseconds(20));
             builder.AddRocketMQOutbox<GuestDb>("rocketmq");
-            site.AddContext<BillingDb>(builder);
-            site.AddContext<GuestDb>(builder);
+            Site.AddContext<BillingDb>(builder);
+            Site.AddContext<GuestDb>(builder);
         });
         await shop.RequestAsync<BillingDb>(static db => db.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(Ct));
         await shop.SaveAsync(static db => _ = (db.Publish(new OrderPlaced(1)), db.PublishTo("other", new OrderPlaced(2))));
@@ -292,7 +292,7 @@ public abstract partial class DatabaseTests
         await shop.RequestAsync<GuestDb>(static db => (db.Publish(new OrderPlaced(4)), db.SaveChangesAsync(Ct)).Item2);
 
         await shop.WaitForAsync(0);
-        Assert.Equal([1, 4], (await site.IdsAsync()).Order());
+        Assert.Equal([1, 4], (await Site.IdsAsync()).Order());
         var there = await other.WaitForMessagesAsync("Orders", 2, cancellationToken: Ct);
         Assert.Equal([2, 3], there.Select(static message => message.Read<OrderPlaced>().Id).Order());
         Assert.NotNull(shop.Services.GetKeyedService<RocketMQOutbox<ShopDb>>("other"));

@@ -4,29 +4,18 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
 /// <summary>What a context remembers of failed work. None of it depends on the database.</summary>
-public sealed class RepetitionTests : IAsyncLifetime
+public sealed class RepetitionTests : SqliteSite
 {
-    private readonly TemporaryFolder _folder = new();
-    private Site _site = null!;
     private IHost _shop = null!;
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        var server = await Site.StartServerAsync();
-        _site = new(server, options => options.UseSqlite($"Data Source={_folder["shop.db"]};Pooling=False"));
-        await _site.CreateTablesAsync();
-        _shop = await _site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _site.DisposeAsync();
-        _folder.Dispose();
+        await base.InitializeAsync();
+        _shop = await Site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
     }
 
     [Theory]
@@ -43,7 +32,7 @@ public sealed class RepetitionTests : IAsyncLifetime
             else db.ChangeTracker.AcceptAllChanges();
         });
 
-        Assert.True(_site.Logs.Contains("has given up 1 published messages"));
+        Assert.True(Site.Logs.Contains("has given up 1 published messages"));
     }
 
     [Theory]
@@ -82,7 +71,7 @@ public sealed class RepetitionTests : IAsyncLifetime
             await db.SaveChangesAsync(Ct);
         });
 
-        Assert.Equal([1], await _site.StoredAsync());
+        Assert.Equal([1], await Site.StoredAsync());
     }
 
     [Theory]
@@ -90,10 +79,10 @@ public sealed class RepetitionTests : IAsyncLifetime
     [InlineData(false)]
     public async Task A_commit_of_the_in_memory_provider_saves_its_message_or_throws(bool hasChanges)
     {
-        var shop = await _site.StartBareAsync(builder =>
+        var shop = await Site.StartBareAsync(builder =>
         {
             builder.AddRocketMQOutbox<MemoryDb>("rocketmq");
-            builder.Services.AddDbContextPool<MemoryDb>(options => options.UseInMemoryDatabase(_folder["memory"])
+            builder.Services.AddDbContextPool<MemoryDb>(options => options.UseInMemoryDatabase(Folder["memory"])
                 .ConfigureWarnings(static warnings => warnings.Ignore(InMemoryEventId.TransactionIgnoredWarning)));
         });
         await shop.RequestAsync<MemoryDb>(async db =>
@@ -124,7 +113,7 @@ public sealed class RepetitionTests : IAsyncLifetime
             });
         }
 
-        await using var reader = _site.Open();
+        await using var reader = Site.Open();
         Assert.Single(await reader.GetOutboxMessagesAsync(Ct));
     }
 

@@ -4,13 +4,17 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
-public sealed class SqliteTests : DatabaseTests, IDisposable
+public sealed class SqliteTests : DatabaseTests
 {
     private readonly TemporaryFolder _folder = new();
 
     protected override int DefaultSeeds => 60;
 
-    public void Dispose() => _folder.Dispose();
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _folder.Dispose();
+    }
 
     protected override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
     {

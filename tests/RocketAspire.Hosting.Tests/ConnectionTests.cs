@@ -27,6 +27,14 @@ public sealed class ConnectionTests
     });
 
     [Fact]
+    public void The_connection_string_follows_the_port_offset() => Model(["--port-offset", "100"], cluster =>
+    {
+        Allocate(cluster);
+        var variables = Environment(cluster, KnownNetworkIdentifiers.LocalhostNetwork);
+        Assert.Contains("ConnectionStrings__rocketmq=127.0.0.1:9976;127.0.0.1:9977", variables);
+    });
+
+    [Fact]
     public void A_group_gives_a_service_all_that_its_consumer_needs() => Model(["--port-offset=0", "--proxy=false"], cluster =>
     {
         var orders = cluster.AddTopic("orders", "Orders");

@@ -125,19 +125,4 @@ public sealed class DataTests : TemporaryFolderCase
         Assert.All(ClusterOptions.All, option =>
             Assert.Equal(option is ClusterOption<bool?> ? "false" : "False", given[option.Name].Value));
     }
-
-    /// <summary>The model of a cluster whose data outlives the application.</summary>
-    private static void Keep(Action<IResourceBuilder<RocketMQClusterResource>> use, string? path, params string[] args)
-    {
-        var builder = DistributedApplicationTestingBuilder.Create(args);
-        var cluster = builder.AddRocketMQ("rocketmq");
-        use(cluster);
-        using (builder.Build())
-        {
-            if (path is not null) Assert.Equal(path, cluster.Resource.DataPath);
-            Assert.False(cluster.Resource.IsDataTemporary);
-        }
-
-        Assert.True(Directory.Exists(cluster.Resource.DataPath));
-    }
 }

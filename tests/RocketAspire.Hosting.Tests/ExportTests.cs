@@ -40,8 +40,7 @@ public sealed class ExportTests
         ])
         {
             Assert.Null(CarriedProgram.InPackage(library, program));
-            Directory.CreateDirectory(Path.GetDirectoryName(package[path])!);
-            File.WriteAllText(package[path], "");
+            package.Write(path);
             Assert.Equal(package[path], CarriedProgram.InPackage(library, program));
         }
 

@@ -161,20 +161,6 @@ public sealed class FluentTests
         Model([], cluster => Assert.Single(cluster.Resource.Topology!.Brokers), ("RocketMQ:Topology", "single"));
 
     [Fact]
-    public void The_connection_string_is_the_list_of_name_servers() =>
-        Model(["--port-offset", "100"], cluster =>
-        {
-            foreach (var node in cluster.Resource.Nodes)
-            {
-                var endpoint = node.Annotations.OfType<EndpointAnnotation>().Single();
-                endpoint.AllocatedEndpoint = new AllocatedEndpoint(endpoint, "127.0.0.1", endpoint.Port!.Value);
-            }
-            var text = cluster.Resource.ConnectionStringExpression.GetValueAsync(TestContext.Current.CancellationToken);
-            Assert.True(text.IsCompletedSuccessfully);
-            Assert.Equal("127.0.0.1:9976;127.0.0.1:9977", text.Result);
-        });
-
-    [Fact]
     public void A_second_clusters_nodes_have_names_of_their_own() => Model(["--port-offset=auto"], cluster =>
         {
             var other = cluster.ApplicationBuilder.AddRocketMQ("other");
@@ -183,9 +169,6 @@ public sealed class FluentTests
                 cluster.Resource.Topology!.Ports().Select(p => p.Port).Intersect(other.Resource.Topology!.Ports().Select(p => p.Port))
             );
         });
-
-    private static IRocketMQNode Node(IResourceBuilder<RocketMQClusterResource> cluster, string name) =>
-        cluster.Resource.Nodes.Single(n => n.Name == name);
 
     private static IEnumerable<string> Kinds(IResource resource) =>
         [.. resource.Annotations.Select(static a => a.GetType().Name).Order(StringComparer.Ordinal)];

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
 
@@ -15,12 +16,9 @@ public sealed class HostSettingsTests
     public void Adding_a_cluster_changes_no_setting_of_the_host(string engine)
     {
         if (engine == "distribution" && OperatingSystem.IsWindows()) Assert.Skip("RocketMQ's shell scripts don't run on Windows");
-        using var home = new TestSupport.TemporaryFolder();
+        using var home = new TemporaryFolder();
         foreach (var file in (string[])["bin/mqnamesrv", "bin/mqbroker", "lib/rocketmq-common-4.9.8.jar"])
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(home[file])!);
-            File.WriteAllText(home[file], "");
-        }
+            home.Write(file);
 
         var builder = DistributedApplication.CreateBuilder(
             new DistributedApplicationOptions { Args = ["--engine", engine, $"ROCKETMQ_HOME={home.Path}"], DisableDashboard = true });

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.TestSupport;
+using static RocketAspire.Hosting.Tests.TestModel;
 
 namespace RocketAspire.Hosting.Tests;
 
@@ -99,21 +100,19 @@ public sealed class NodeCommandTests
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);
         List<object> masters = [], voters = [];
-        string folder = "";
         // Its path is short enough for a socket, also on macOS.
         using var data = new TemporaryFolder();
-        Model(["--port-offset=0", "--data-path", data.Path], cluster =>
+        Keep(cluster =>
         {
             masters = Args(Node(cluster, "broker-a"));
             cluster.WithDLedger("broker-x", 3);
             voters = Args(Node(cluster, "broker-x-n1"));
-            folder = cluster.Resource.DataPath;
             Assert.DoesNotContain(Args(Node(cluster, "namesrv-1")), a => a.ToString()!.Contains("fault", StringComparison.Ordinal));
-        });
+        }, data.Path, "--port-offset=0", "--data-path", data.Path);
         Assert.Equal([Control("broker-a")], masters[^1..]);
         Assert.Equal(["--leader-address", "127.0.0.1:14911", Control("broker-x-n1")], voters[^3..]);
 
-        string Control(string node) => "--fault-control=" + Path.Combine(folder, node, "store", "fault.sock");
+        string Control(string node) => "--fault-control=" + Path.Combine(data.Path, node, "store", "fault.sock");
     }
 
     [Fact]
@@ -133,26 +132,16 @@ public sealed class NodeCommandTests
     public void A_store_too_deep_for_a_socket_gets_a_short_one()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);
-        var deep = Directory.CreateTempSubdirectory("rocketaspire-test-").FullName;
-        try
+        using var deep = new TemporaryFolder();
+        Keep(cluster =>
         {
-            Model(["--data-path", Path.Combine(deep, new string('x', 100))], cluster =>
-            {
-                var argument = Args(Node(cluster, "broker-a"))[^1].ToString()!;
-                Assert.StartsWith("--fault-control=", argument, StringComparison.Ordinal);
-                Assert.Equal("broker-a.sock", Path.GetFileName(argument));
-                Assert.True(Encoding.UTF8.GetByteCount(argument) < "--fault-control=".Length + 104, argument);
-                Assert.NotNull(Node(cluster, "broker-a").Faults);
-            });
-        }
-        finally
-        {
-            Directory.Delete(deep, recursive: true);
-        }
+            var argument = Args(Node(cluster, "broker-a"))[^1].ToString()!;
+            Assert.StartsWith("--fault-control=", argument, StringComparison.Ordinal);
+            Assert.Equal("broker-a.sock", Path.GetFileName(argument));
+            Assert.True(Encoding.UTF8.GetByteCount(argument) < "--fault-control=".Length + 104, argument);
+            Assert.NotNull(Node(cluster, "broker-a").Faults);
+        }, null, "--data-path", deep[new string('x', 100)]);
     }
-
-    private static IRocketMQNode Node(IResourceBuilder<RocketMQClusterResource> cluster, string name) =>
-        cluster.Resource.Nodes.Single(n => n.Name == name);
 
     private static IEnumerable<ResourceCommandAnnotation> Commands(IRocketMQNode node) =>
         node.Annotations.OfType<ResourceCommandAnnotation>();
@@ -165,19 +154,5 @@ public sealed class NodeCommandTests
         foreach (var callback in node.Annotations.OfType<CommandLineArgsCallbackAnnotation>())
             Assert.True(callback.Callback(new CommandLineArgsCallbackContext(args)).IsCompletedSuccessfully);
         return args;
-    }
-
-    private static void Model(string[] args, Action<IResourceBuilder<RocketMQClusterResource>> use)
-    {
-        var builder = DistributedApplicationTestingBuilder.Create(args);
-        var cluster = builder.AddRocketMQ("rocketmq");
-        try
-        {
-            use(cluster);
-        }
-        finally
-        {
-            using var app = builder.Build();
-        }
     }
 }

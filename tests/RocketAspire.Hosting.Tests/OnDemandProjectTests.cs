@@ -54,8 +54,7 @@ public sealed class OnDemandProjectTests : TemporaryFolderCase
 
     private void Write(string file, DateTime time)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(Folder[file])!);
-        File.WriteAllText(Folder[file], "");
+        Folder.Write(file);
         File.SetLastWriteTimeUtc(Folder[file], time);
         foreach (var folder in Directory.GetDirectories(Folder.Path, "*", SearchOption.AllDirectories))
             Directory.SetLastWriteTimeUtc(folder, Built.AddDays(-1));

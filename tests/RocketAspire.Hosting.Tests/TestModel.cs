@@ -45,6 +45,24 @@ internal static class TestModel
         return nodes;
     }
 
+    public static IRocketMQNode Node(IResourceBuilder<RocketMQClusterResource> cluster, string name) =>
+        cluster.Resource.Nodes.Single(n => n.Name == name);
+
+    /// <summary>The model of a cluster whose data outlives the application.</summary>
+    public static void Keep(Action<IResourceBuilder<RocketMQClusterResource>> use, string? path, params string[] args)
+    {
+        var builder = DistributedApplicationTestingBuilder.Create(args);
+        var cluster = builder.AddRocketMQ("rocketmq");
+        use(cluster);
+        using (builder.Build())
+        {
+            if (path is not null) Assert.Equal(path, cluster.Resource.DataPath);
+            Assert.False(cluster.Resource.IsDataTemporary);
+        }
+
+        Assert.True(Directory.Exists(cluster.Resource.DataPath));
+    }
+
     /// <summary>The variables of a resource, as the network that it is in sees them.</summary>
     public static List<string> VariablesOf(IResourceBuilder<IResource> client, NetworkIdentifier? network = null)
     {

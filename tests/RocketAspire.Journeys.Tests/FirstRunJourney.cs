@@ -43,8 +43,7 @@ public sealed partial class FirstRunJourney
     private static async Task<string> HelloSendsAndReceivesAsync(AppHostProcess host)
     {
         Assert.Contains($"dotnet run --project samples/Hello -- \"{host.NameServers}\"", host.Output, StringComparison.Ordinal);
-        var (code, output) = await Programs.RunAsync(Checkout.Root, null, Checkout.Program("samples/Hello"), host.NameServers);
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(Checkout.Root, null, Checkout.Program("samples/Hello"), host.NameServers).SucceededAsync();
         Assert.Matches(SentAndReceived(), output);
         return SentAndReceived().Match(output).Groups["id"].Value;
     }

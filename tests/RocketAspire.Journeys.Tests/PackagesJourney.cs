@@ -40,9 +40,7 @@ public sealed class PackagesJourney : TemporaryFolderCase
             Path.Combine(Checkout.Root, "samples", "Hello", "Program.cs"), Ct);
         new OutsideProject("hello/Hello.csproj", "RocketAspire.Client").Write(Folder, program);
 
-        var (code, output) = await Programs.RunAsync(Folder["hello"], null, "dotnet", "run", "--", host.NameServers);
-
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(Folder["hello"], null, "dotnet", "run", "--", host.NameServers).SucceededAsync();
         Assert.Matches(@"received \w+: Hello, RocketMQ", output);
     }
 }

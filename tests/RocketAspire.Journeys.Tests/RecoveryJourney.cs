@@ -43,8 +43,7 @@ public sealed class RecoveryJourney
     {
         using var distribution = new FakeDistribution();
         using var data = new TemporaryFolder();
-        Directory.CreateDirectory(data["broker-a-s/store/commitlog"]);
-        File.WriteAllText(data["broker-a-s/store/commitlog/00000000000000000000"], "");
+        data.Write("broker-a-s/store/commitlog/00000000000000000000");
 
         await using var host = AppHostProcess.StartNodes([.. distribution.Arguments, "--data-path", data.Path]);
 

@@ -108,6 +108,9 @@ internal sealed class Cluster : IAsyncDisposable
         return TopicRouteData.Decode(answer.Body.Span);
     }
 
+    public Task<RemotingCommand> PutAsync(string space, string key, string value) =>
+        AskAsync(RequestCode.PutKvConfig, new() { { "namespace", space }, { "key", key }, { "value", value } });
+
     public async Task<ClusterInfo> InfoAsync() => ClusterInfo.Decode((await AskAsync(RequestCode.GetBrokerClusterInfo)).Body.Span);
 
     public async ValueTask DisposeAsync()

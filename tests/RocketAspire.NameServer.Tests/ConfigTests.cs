@@ -17,34 +17,8 @@ public sealed class ConfigTests : TemporaryFolderCase
         var options = new NameServerOptions { KvConfigPath = Folder["namesrv/kvConfig.json"] };
         await using (var first = await Cluster.StartAsync(options))
         {
-            Assert.Equal(
-                0,
-                (
-                    await first.AskAsync(
-                        RequestCode.PutKvConfig,
-                        new()
-                        {
-                            { "namespace", "n" },
-                            { "key", "k" },
-                            { "value", "v\"\u0001é" },
-                        }
-                    )
-                ).Code
-            );
-            Assert.Equal(
-                0,
-                (
-                    await first.AskAsync(
-                        RequestCode.PutKvConfig,
-                        new()
-                        {
-                            { "namespace", "n" },
-                            { "key", "gone" },
-                            { "value", "x" },
-                        }
-                    )
-                ).Code
-            );
+            Assert.Equal(0, (await first.PutAsync("n", "k", "v\"\u0001é")).Code);
+            Assert.Equal(0, (await first.PutAsync("n", "gone", "x")).Code);
             Assert.Equal(0, (await first.AskAsync(RequestCode.DeleteKvConfig, new() { { "namespace", "n" }, { "key", "gone" } })).Code);
         }
 
@@ -77,7 +51,7 @@ public sealed class ConfigTests : TemporaryFolderCase
         Directory.CreateDirectory(Folder["kv.json"]);
         await using var cluster = await Cluster.StartAsync(new() { KvConfigPath = Folder["kv.json"] });
 
-        var put = await cluster.AskAsync(RequestCode.PutKvConfig, new() { { "namespace", "n" }, { "key", "k" }, { "value", "v" } });
+        var put = await cluster.PutAsync("n", "k", "v");
         var get = await cluster.AskAsync(RequestCode.GetKvConfig, new() { { "namespace", "n" }, { "key", "k" } });
 
         Assert.Equal(ResponseCode.SystemError, put.Code);

@@ -67,15 +67,7 @@ public sealed class RouteShapeTests
     public async Task An_ordered_topic_carries_its_configuration_when_the_setting_says_so()
     {
         await using var cluster = await StartWithGroupAsync(new() { Settings = new() { OrderMessageEnable = true } });
-        await cluster.AskAsync(
-            RequestCode.PutKvConfig,
-            new()
-            {
-                { "namespace", "ORDER_TOPIC_CONFIG" },
-                { "key", "TopicA" },
-                { "value", "broker-a:4" },
-            }
-        );
+        await cluster.PutAsync("ORDER_TOPIC_CONFIG", "TopicA", "broker-a:4");
 
         var route = await cluster.RouteAsync("TopicA");
         var registered = await cluster.RegisterAsync(new(cluster.NewClient(), "broker-b", 0, "127.0.0.1:12911"));

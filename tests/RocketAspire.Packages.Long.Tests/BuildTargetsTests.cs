@@ -39,9 +39,8 @@ public sealed class BuildTargetsTests : TemporaryFolderCase
 
     private void Write(string targets)
     {
-        Directory.CreateDirectory(Folder["my 程序"]);
-        File.WriteAllText(Folder["my 程序/Program.cs"], "return 0;");
-        File.WriteAllText(Folder["my 程序/Shop.csproj"], $"""
+        Folder.Write("my 程序/Program.cs", "return 0;");
+        Folder.Write("my 程序/Shop.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
@@ -55,8 +54,6 @@ public sealed class BuildTargetsTests : TemporaryFolderCase
     private static async Task<string> DotnetAsync(string folder, params string[] arguments)
     {
         var environment = new Dictionary<string, string> { ["DOTNET_CLI_UI_LANGUAGE"] = "en", ["ReadyToRunOnBuild"] = "true" };
-        var (code, output) = await Programs.RunAsync(folder, environment, "dotnet", arguments);
-        Assert.True(code == 0, output);
-        return output;
+        return await Programs.RunAsync(folder, environment, "dotnet", arguments).SucceededAsync();
     }
 }

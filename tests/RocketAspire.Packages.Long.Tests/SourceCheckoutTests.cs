@@ -16,15 +16,15 @@ public sealed class SourceCheckoutTests
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the test ends the AppHost with a signal");
         using var folder = new TemporaryFolder();
         Assert.Equal(0, (await Programs.RunAsync(folder.Path, Variables, "git", "clone", "--quiet", Checkout.Root, "RocketAspire")).Code);
-        Write(folder["Shop/Shop.csproj"], """
+        folder.Write("Shop/Shop.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework></PropertyGroup>
             </Project>
             """);
-        Write(folder["Shop/Program.cs"], "return 0;");
-        Write(folder["Shop.AppHost/Shop.AppHost.csproj"], Block("apphost.md", "<Project Sdk="));
-        Write(folder["Shop.AppHost/AppHost.cs"], Block("apphost.md", "var builder = "));
-        Write(folder["Shop.AppHost/Properties/launchSettings.json"], Regex.Replace(
+        folder.Write("Shop/Program.cs", "return 0;");
+        folder.Write("Shop.AppHost/Shop.AppHost.csproj", Block("apphost.md", "<Project Sdk="));
+        folder.Write("Shop.AppHost/AppHost.cs", Block("apphost.md", "var builder = "));
+        folder.Write("Shop.AppHost/Properties/launchSettings.json", Regex.Replace(
             Block("apphost.md", "{"), @"(?<=127\.0\.0\.1:)\d+", static _ => $"{FreePorts.Next()}"));
 
         using var host = RunningProgram.WithClosedInput(Programs.Command(
@@ -47,10 +47,4 @@ public sealed class SourceCheckoutTests
             .Where(static (_, index) => index % 2 == 1)
             .Select(static block => block[(block.IndexOf('\n', StringComparison.Ordinal) + 1)..])
             .First(block => block.StartsWith(start, StringComparison.Ordinal));
-
-    private static void Write(string path, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text);
-    }
 }

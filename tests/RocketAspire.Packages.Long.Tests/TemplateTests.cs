@@ -28,10 +28,6 @@ public sealed class TemplateTests : TemporaryFolderCase
         await DotnetAsync(Solution, ["build", "-v", "q", "-warnaserror", "-p:RocketAspirePrecompile=false"]);
     }
 
-    private async Task<string> DotnetAsync(string folder, params string[] args)
-    {
-        var (code, output) = await Programs.RunAsync(Limit, folder, NewUser.Variables(Folder), "dotnet", args);
-        Assert.True(code == 0, output);
-        return output;
-    }
+    private Task<string> DotnetAsync(string folder, params string[] args) =>
+        Programs.RunAsync(Limit, folder, NewUser.Variables(Folder), "dotnet", args).SucceededAsync();
 }

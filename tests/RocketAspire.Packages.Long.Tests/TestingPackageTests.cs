@@ -8,12 +8,9 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>What a project gets that takes the package instead of this repository.</summary>
-public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) : IClassFixture<TestingPackageTests.PackedFeed>, IDisposable
+public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed)
+    : TemporaryFolderCase, IClassFixture<TestingPackageTests.PackedFeed>
 {
-    private readonly TemporaryFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_project_that_has_only_the_package_starts_a_server_and_sees_no_type_of_the_engine()
     {
@@ -24,10 +21,10 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
             await server.CreateTopicAsync("orders");
             Console.WriteLine($"{server.Broker.Name}: {(await server.GetMessagesAsync("orders")).Count} messages");
             """);
-        Assert.Equal((0, "broker-a: 0 messages\n"), await Programs.RunAsync(_folder["consumer"], null, "dotnet", "run"));
+        Assert.Equal((0, "broker-a: 0 messages\n"), await Programs.RunAsync(Folder["consumer"], null, "dotnet", "run"));
 
         WriteProject("RocketAspire.Testing", "Console.WriteLine(typeof(RocketAspire.Broker.EmbeddedBroker));");
-        var (code, output) = await Programs.RunAsync(_folder["consumer"], null, "dotnet", "build", "-v", "q", "--nologo");
+        var (code, output) = await Programs.RunAsync(Folder["consumer"], null, "dotnet", "build", "-v", "q", "--nologo");
         Assert.NotEqual(0, code);
         Assert.Contains("error CS0234", output, StringComparison.Ordinal);
     }
@@ -42,7 +39,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
             await using var proxy = await RocketMQTestProxy.StartAsync(server);
             Console.WriteLine(proxy.Endpoint.Split(':')[0]);
             """);
-        Assert.Equal((0, "127.0.0.1\n"), await Programs.RunAsync(_folder["consumer"], null, "dotnet", "run"));
+        Assert.Equal((0, "127.0.0.1\n"), await Programs.RunAsync(Folder["consumer"], null, "dotnet", "run"));
     }
 
     [Fact]
@@ -94,7 +91,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
     };
 
     private void WriteProject(string package, string program) =>
-        new OutsideProject("consumer/Consumer.csproj", package) { Source = packed.Folder }.Write(_folder, program);
+        new OutsideProject("consumer/Consumer.csproj", package) { Source = packed.Folder }.Write(Folder, program);
 
     /// <summary>The packages, made once for all of these tests.</summary>
     public sealed class PackedFeed : IAsyncLifetime

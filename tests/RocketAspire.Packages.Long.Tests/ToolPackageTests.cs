@@ -13,14 +13,12 @@ public sealed class ToolPackageTests : TemporaryFolderCase
         await Feed.FillAsync(Folder, "RocketAspire.Tool");
         // A package of the same version from an earlier run would be taken instead.
         Dictionary<string, string> own = new() { ["NUGET_PACKAGES"] = Folder["packages"] };
-        var (code, output) = await Programs.RunAsync(
+        await Programs.RunAsync(
             Folder.Path, own, "dotnet", "tool", "install", "RocketAspire.Tool", "--tool-path", Folder["tools"],
-            "--source", Folder["feed"]);
-        Assert.True(code == 0, output);
+            "--source", Folder["feed"]).SucceededAsync();
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        (code, output) = await Programs.RunAsync(
-            Folder.Path, null, Folder["tools/rocketmq"], "topic", "create", "Orders", "-n", server.ConnectionString);
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(
+            Folder.Path, null, Folder["tools/rocketmq"], "topic", "create", "Orders", "-n", server.ConnectionString).SucceededAsync();
         Assert.Contains("created topic Orders", output, StringComparison.Ordinal);
     }
 }

@@ -53,25 +53,7 @@ public sealed class AccessTests : IAsyncLifetime
                 Access = new PlainRules(_accounts),
             }
         );
-        foreach (var topic in new[] { "Open", "ReadOnly", "Closed" })
-        {
-            await _cluster.Admin.Topics.CreateOrUpdateAsync(
-                new TopicConfig
-                {
-                    TopicName = topic,
-                    ReadQueueNums = 1,
-                    WriteQueueNums = 1,
-                },
-                null,
-                Ct
-            );
-        }
-        foreach (var topic in new[] { "Open", "ReadOnly", "Closed" })
-        {
-            await Eventually.TrueAsync($"a route for {topic}", async () =>
-                await _cluster.Admin.GetRouteAsync(topic, Ct) is not null
-            );
-        }
+        foreach (var topic in new[] { "Open", "ReadOnly", "Closed" }) await _cluster.TopicAsync(name: topic);
     }
 
     public async ValueTask DisposeAsync()
@@ -87,32 +69,15 @@ public sealed class AccessTests : IAsyncLifetime
         using var user = Client("AppUser", Secret);
         await user.SentAsync(Caller.Text("Open", "allowed"));
         var got = Assert.Single(await user.ReceivedAsync("Open", "Friends", 1));
-        Assert.Equal(
-            Code.Ok,
-            (await user.AckAsync("Open", "Friends", (got.SystemProperties.MessageId, got.SystemProperties.ReceiptHandle))).Status.Code
-        );
+        await user.AckedAsync("Open", "Friends", got.SystemProperties);
 
         // Who may send or receive may ask for the route.
-        Assert.Equal(
-            Code.Ok,
-            (await user.Service.QueryRouteAsync(new QueryRouteRequest { Topic = Caller.Named("ReadOnly") }, user.Options())).Status.Code
-        );
+        Assert.Equal(Code.Ok, (await user.RouteAsync("ReadOnly")).Status.Code);
         Refused("No default permission for topic:ReadOnly", (await user.SendAsync(Caller.Text("ReadOnly", "no"))).Status);
-        Refused(
-            "No default permission for topic:Closed",
-            (await user.Service.QueryRouteAsync(new QueryRouteRequest { Topic = Caller.Named("Closed") }, user.Options())).Status
-        );
+        Refused("No default permission for topic:Closed", (await user.RouteAsync("Closed")).Status);
         Refused("No default permission for group:Strangers", (await user.ReceiveAsync(Caller.Receive("Open", "Strangers"))).Status);
         Refused("No default permission for topic:Closed", (await user.AckAsync("Closed", "Friends", ("x", "y"))).Status);
-        Refused(
-            "No default permission for group:Strangers",
-            (
-                await user.Service.HeartbeatAsync(
-                    new HeartbeatRequest { ClientType = ClientType.SimpleConsumer, Group = Caller.Named("Strangers") },
-                    user.Options()
-                )
-            ).Status
-        );
+        Refused("No default permission for group:Strangers", await user.HeartbeatAsync(ClientType.SimpleConsumer, "Strangers"));
     }
 
     [Fact]

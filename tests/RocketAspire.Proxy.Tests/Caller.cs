@@ -137,6 +137,49 @@ internal sealed class Caller : IDisposable
             Options()
         );
 
+    public async Task AckedAsync(string topic, string group, SystemProperties message) =>
+        Assert.Equal(Code.Ok, (await AckAsync(topic, group, (message.MessageId, message.ReceiptHandle))).Status.Code);
+
+    public async Task<QueryRouteResponse> RouteAsync(string topic, Endpoints? endpoints = null) =>
+        await Service.QueryRouteAsync(new() { Topic = Named(topic), Endpoints = endpoints }, Options());
+
+    public async Task<QueryAssignmentResponse> AssignmentsAsync(string topic, string group) =>
+        await Service.QueryAssignmentAsync(new() { Topic = Named(topic), Group = Named(group) }, Options());
+
+    public async Task<Status> HeartbeatAsync(ClientType type, string? group = null) =>
+        (await Service.HeartbeatAsync(new() { ClientType = type, Group = group is null ? null : Named(group) }, Options())).Status;
+
+    public async Task<Status> LeaveAsync(string group) =>
+        (await Service.NotifyClientTerminationAsync(new() { Group = Named(group) }, Options())).Status;
+
+    public async Task<RecallMessageResponse> RecallAsync(string topic, string handle) =>
+        await Service.RecallMessageAsync(new() { Topic = Named(topic), RecallHandle = handle }, Options());
+
+    public async Task<ChangeInvisibleDurationResponse> ChangeAsync(string topic, string group, SystemProperties message, int seconds)
+    {
+        var request = new ChangeInvisibleDurationRequest
+        {
+            Topic = Named(topic),
+            Group = Named(group),
+            MessageId = message.MessageId,
+            ReceiptHandle = message.ReceiptHandle,
+            InvisibleDuration = new() { Seconds = seconds },
+        };
+        return await Service.ChangeInvisibleDurationAsync(request, Options());
+    }
+
+    public async Task<Status> GiveUpAsync(string topic, string group, SystemProperties message)
+    {
+        var request = new ForwardMessageToDeadLetterQueueRequest
+        {
+            Topic = Named(topic),
+            Group = Named(group),
+            MessageId = message.MessageId,
+            ReceiptHandle = message.ReceiptHandle,
+        };
+        return (await Service.ForwardMessageToDeadLetterQueueAsync(request, Options())).Status;
+    }
+
     /// <summary>Opens a telemetry stream and waits for the settings that count.</summary>
     public async Task<(AsyncDuplexStreamingCall<TelemetryCommand, TelemetryCommand> Stream, TelemetryCommand Answer)> TellAsync(
         Settings settings

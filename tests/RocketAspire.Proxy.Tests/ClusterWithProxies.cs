@@ -53,9 +53,9 @@ internal abstract class ClusterWithProxies<TNode> : IAsyncDisposable
     }
 
     /// <summary>A new topic on every broker, known to the name server when this returns.</summary>
-    public async Task<string> TopicAsync(string? messageType = null, int queues = 1)
+    public async Task<string> TopicAsync(string? messageType = null, int queues = 1, string? name = null)
     {
-        var topic = $"Proxy-{Guid.NewGuid():N}";
+        var topic = name ?? $"Proxy-{Guid.NewGuid():N}";
         var config = new TopicConfig
         {
             TopicName = topic,

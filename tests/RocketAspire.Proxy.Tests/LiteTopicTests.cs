@@ -21,8 +21,7 @@ public sealed class LiteTopicTests(SharedCluster shared)
         using var telemetry = stream;
         Assert.Equal((2000, 64), (answer.Settings.Subscription.LiteSubscriptionQuota, answer.Settings.Subscription.MaxLiteTopicSize));
         Assert.Equal(Code.Ok, (await SyncAsync(caller, topic, group, LiteSubscriptionAction.PartialAdd, "anna")).Code);
-        var beat = new HeartbeatRequest { Group = Caller.Named(group), ClientType = ClientType.LitePushConsumer };
-        Assert.Equal(Code.Ok, (await caller.Service.HeartbeatAsync(beat, caller.Options())).Status.Code);
+        Assert.Equal(Code.Ok, (await caller.HeartbeatAsync(ClientType.LitePushConsumer, group)).Code);
 
         var waiting = caller.ReceivedAsync(topic, group, 1);
         foreach (var (liteTopic, text) in new[] { ("ben", "b1"), ("anna", "a1"), ("anna", "a2") })
@@ -35,7 +34,7 @@ public sealed class LiteTopicTests(SharedCluster shared)
                 var system = message.SystemProperties;
                 Assert.Equal(("anna", MessageType.Lite), (system.LiteTopic, system.MessageType));
                 Assert.DoesNotContain(message.UserProperties.Keys, static key => key.StartsWith("INNER", StringComparison.Ordinal));
-                Assert.Equal(Code.Ok, (await caller.AckAsync(topic, group, (system.MessageId, system.ReceiptHandle))).Status.Code);
+                await caller.AckedAsync(topic, group, system);
                 texts.Add(message.Body.ToStringUtf8());
             }
 

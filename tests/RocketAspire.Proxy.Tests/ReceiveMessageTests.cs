@@ -6,11 +6,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Tests;
 
-public sealed class ReceiveMessageTests(SharedCluster shared)
+public sealed class ReceiveMessageTests(SharedCluster shared) : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly ProxyCluster _cluster = shared.Cluster;
+    private readonly Caller _caller = new(shared.Cluster.Proxy);
+
+    public void Dispose() => _caller.Dispose();
 
     [Fact]
     public async Task Where_nothing_comes_that_is_the_answer()
@@ -35,48 +38,43 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     [Fact]
     public async Task What_is_acknowledged_does_not_come_again_and_the_rest_does()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await caller.SentAsync(Caller.Text(topic, "done"), Caller.Text(topic, "again"));
-        var got = await caller.ReceivedAsync(topic, group, 2, Briefly);
+        await _caller.SentAsync(Caller.Text(topic, "done"), Caller.Text(topic, "again"));
+        var got = await _caller.ReceivedAsync(topic, group, 2, Briefly);
         var done = got.Single(static m => m.Body.ToStringUtf8() == "done").SystemProperties;
-        var ack = await caller.AckAsync(topic, group, (done.MessageId, done.ReceiptHandle));
+        var ack = await _caller.AckAsync(topic, group, (done.MessageId, done.ReceiptHandle));
         Assert.Equal((Code.Ok, Code.Ok), (ack.Status.Code, Assert.Single(ack.Entries).Status.Code));
 
-        var second = Assert.Single(await caller.ReceivedAsync(topic, group, 1, Briefly));
+        var second = Assert.Single(await _caller.ReceivedAsync(topic, group, 1, Briefly));
         Assert.Equal(("again", 2, topic), (second.Body.ToStringUtf8(), second.SystemProperties.DeliveryAttempt, second.Topic.Name));
-        Assert.Equal(
-            Code.Ok,
-            (await caller.AckAsync(topic, group, (second.SystemProperties.MessageId, second.SystemProperties.ReceiptHandle))).Status.Code
-        );
+        await _caller.AckedAsync(topic, group, second.SystemProperties);
 
         // The first delivery's handle is over by now.
         var late = got.Single(static m => m.Body.ToStringUtf8() == "again").SystemProperties;
-        var expired = await caller.AckAsync(topic, group, (late.MessageId, late.ReceiptHandle));
+        var expired = await _caller.AckAsync(topic, group, (late.MessageId, late.ReceiptHandle));
         Assert.Equal((Code.InvalidReceiptHandle, "receipt handle is expired"), (expired.Status.Code, expired.Entries[0].Status.Message));
     }
 
     [Fact]
     public async Task Invisibility_is_changed_and_the_handle_with_it()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await caller.SentAsync(Caller.Text(topic, "soon"));
-        var first = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
-        var changed = await ChangeAsync(caller, topic, group, first, 1);
+        await _caller.SentAsync(Caller.Text(topic, "soon"));
+        var first = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        var changed = await _caller.ChangeAsync(topic, group, first, 1);
         Assert.Equal(Code.Ok, changed.Status.Code);
         Assert.NotEqual(first.ReceiptHandle, changed.ReceiptHandle);
-        var again = Assert.Single(await caller.ReceivedAsync(topic, group, 1));
+        var again = Assert.Single(await _caller.ReceivedAsync(topic, group, 1));
         Assert.Equal(2, again.SystemProperties.DeliveryAttempt);
 
-        var tooLong = await ChangeAsync(caller, topic, group, again.SystemProperties, 13 * 3600);
+        var tooLong = await _caller.ChangeAsync(topic, group, again.SystemProperties, 13 * 3600);
         Assert.Equal(
             (Code.IllegalInvisibleTime, "the invisibleTime is too large. max is 43200000"),
             (tooLong.Status.Code, tooLong.Status.Message)
         );
-        var negative = await ChangeAsync(caller, topic, group, again.SystemProperties, -1);
+        var negative = await _caller.ChangeAsync(topic, group, again.SystemProperties, -1);
         Assert.Equal(
             (Code.IllegalInvisibleTime, "the invisibleTime is too small. min is 0"),
             (negative.Status.Code, negative.Status.Message)
@@ -87,16 +85,15 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     [Fact]
     public async Task Changes_in_a_row_get_receipts_of_different_ticks()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await caller.SentAsync(Caller.Text(topic, "renewed"));
-        var message = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        await _caller.SentAsync(Caller.Text(topic, "renewed"));
+        var message = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
 
         for (var change = 0; change < 5; change++)
         {
             var before = PopReceipt.Parse(message.ReceiptHandle)!.PopTime;
-            message.ReceiptHandle = (await ChangeAsync(caller, topic, group, message, 60)).ReceiptHandle;
+            message.ReceiptHandle = (await _caller.ChangeAsync(topic, group, message, 60)).ReceiptHandle;
             Assert.InRange(PopReceipt.Parse(message.ReceiptHandle)!.PopTime - before, 10, long.MaxValue);
         }
     }
@@ -104,58 +101,45 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     [Fact]
     public async Task A_message_that_is_given_up_goes_to_the_dead_letters()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await caller.SentAsync(Caller.Text(topic, "poison"));
-        var got = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
-        var response = await caller.Service.ForwardMessageToDeadLetterQueueAsync(
-            new ForwardMessageToDeadLetterQueueRequest
-            {
-                Topic = Caller.Named(topic),
-                Group = Caller.Named(group),
-                MessageId = got.MessageId,
-                ReceiptHandle = got.ReceiptHandle,
-            },
-            caller.Options()
-        );
-        Assert.Equal(Code.Ok, response.Status.Code);
+        await _caller.SentAsync(Caller.Text(topic, "poison"));
+        var got = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        Assert.Equal(Code.Ok, (await _caller.GiveUpAsync(topic, group, got)).Code);
         await Eventually.TrueAsync("a dead letter", async () => await DeadLettersAsync(group) == 1);
     }
 
     [Fact]
     public async Task A_message_that_can_not_become_a_dead_letter_is_delivered_again_and_does_not_block_its_ordered_queue()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync(static config => config with { RetryMaxTimes = 0, ConsumeMessageOrderly = true });
         // The broker refuses every send-back of a group whose retry topic is read-only.
         await _cluster.Admin.Topics.CreateOrUpdateAsync(
             new TopicConfig { TopicName = TopicNames.Retry(group), Perm = PermName.Read }, null, Ct);
-        await caller.SentAsync(Caller.Text(topic, "poison"));
-        var got = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
-        Assert.Equal(Code.Ok, (await ChangeAsync(caller, topic, group, got, 1)).Status.Code);
+        await _caller.SentAsync(Caller.Text(topic, "poison"));
+        var got = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        Assert.Equal(Code.Ok, (await _caller.ChangeAsync(topic, group, got, 1)).Status.Code);
 
-        var again = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        var again = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
 
         Assert.Equal((got.MessageId, 2), (again.MessageId, again.DeliveryAttempt));
-        Assert.Equal(Code.Ok, (await caller.AckAsync(topic, group, (again.MessageId, again.ReceiptHandle))).Status.Code);
-        await caller.SentAsync(Caller.Text(topic, "next"));
-        Assert.Equal("next", Assert.Single(await caller.ReceivedAsync(topic, group, 1)).Body.ToStringUtf8());
+        await _caller.AckedAsync(topic, group, again);
+        await _caller.SentAsync(Caller.Text(topic, "next"));
+        Assert.Equal("next", Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).Body.ToStringUtf8());
     }
 
     [Fact]
     public async Task After_the_last_attempt_a_message_goes_to_the_dead_letters()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync(static config => config with { RetryMaxTimes = 0 });
-        await caller.SentAsync(Caller.Text(topic, "once"));
-        var got = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
-        Assert.Equal(Code.Ok, (await ChangeAsync(caller, topic, group, got, 1)).Status.Code);
+        await _caller.SentAsync(Caller.Text(topic, "once"));
+        var got = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        Assert.Equal(Code.Ok, (await _caller.ChangeAsync(topic, group, got, 1)).Status.Code);
         await Eventually.TrueAsync("a dead letter", async () =>
         {
-            var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive(topic, group));
+            var (status, messages, _) = await _caller.ReceiveAsync(Caller.Receive(topic, group));
             Assert.Equal((Code.MessageNotFound, 0), (status.Code, messages.Count));
             return await DeadLettersAsync(group) == 1;
         });
@@ -176,26 +160,22 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
                 (got.Body.ToStringUtf8(), got.SystemProperties.MessageType, got.SystemProperties.MessageGroup)
             );
             if (i == 0) Assert.Equal(Code.MessageNotFound, (await caller.ReceiveAsync(Caller.Receive(topic, group))).Status.Code);
-            Assert.Equal(
-                Code.Ok,
-                (await caller.AckAsync(topic, group, (got.SystemProperties.MessageId, got.SystemProperties.ReceiptHandle))).Status.Code
-            );
+            await caller.AckedAsync(topic, group, got.SystemProperties);
         }
     }
 
     [Fact]
     public async Task Filters_choose_by_tag_and_by_property()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var red = Caller.Text(topic, "red", static system => system.Tag = "red");
         red.UserProperties["size"] = "7";
-        await caller.SentAsync(Caller.Text(topic, "blue", static system => system.Tag = "blue"), red);
+        await _caller.SentAsync(Caller.Text(topic, "blue", static system => system.Tag = "blue"), red);
         Assert.Equal(
             "red",
             Assert
                 .Single(
-                    await caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1, static r =>
+                    await _caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1, static r =>
                         r.FilterExpression.Expression = "red || green"
                     )
                 )
@@ -205,7 +185,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
             "red",
             Assert
                 .Single(
-                    await caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1, static r =>
+                    await _caller.ReceivedAsync(topic, await _cluster.GroupAsync(), 1, static r =>
                         r.FilterExpression = new() { Type = FilterType.Sql, Expression = "size > 5" }
                     )
                 )
@@ -216,7 +196,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     [Fact]
     public async Task What_can_t_be_received_is_refused()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
         await RefusedAsync(Code.IllegalConsumerGroup, "the specified group is blank", static r => r.Group = null);
@@ -225,7 +204,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
 
         async Task RefusedAsync(Code code, string message, Action<ReceiveMessageRequest> spoil)
         {
-            var (status, messages, _) = await caller.ReceiveAsync(Caller.Receive(topic, group, spoil));
+            var (status, messages, _) = await _caller.ReceiveAsync(Caller.Receive(topic, group, spoil));
             Assert.Equal((code, message), (status.Code, status.Message));
             Assert.Empty(messages);
         }
@@ -234,13 +213,12 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     [Fact]
     public async Task A_forged_handle_is_told_from_a_good_one()
     {
-        using var caller = new Caller(_cluster.Proxy);
         var topic = await _cluster.TopicAsync();
         var group = await _cluster.GroupAsync();
-        await caller.SentAsync(Caller.Text(topic, "one"));
-        var got = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+        await _caller.SentAsync(Caller.Text(topic, "one"));
+        var got = Assert.Single(await _caller.ReceivedAsync(topic, group, 1)).SystemProperties;
         var foreign = string.Join(' ', got.ReceiptHandle.Split(' ').Select(static (part, index) => index == 5 ? "broker-z" : part));
-        var response = await caller.AckAsync(topic, group, ("x", "nonsense"), ("y", foreign), (got.MessageId, got.ReceiptHandle));
+        var response = await _caller.AckAsync(topic, group, ("x", "nonsense"), ("y", foreign), (got.MessageId, got.ReceiptHandle));
         Assert.Equal(Code.MultipleResults, response.Status.Code);
         Assert.Equal(
             [Code.InvalidReceiptHandle, Code.InvalidReceiptHandle, Code.Ok],
@@ -251,7 +229,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
 
         async Task<(Code, string)> EmptyAsync()
         {
-            var status = (await caller.AckAsync(topic, group)).Status;
+            var status = (await _caller.AckAsync(topic, group)).Status;
             return (status.Code, status.Message);
         }
     }
@@ -281,22 +259,4 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
 
     private static void Briefly(ReceiveMessageRequest request) =>
         request.InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(10));
-
-    private static async Task<ChangeInvisibleDurationResponse> ChangeAsync(
-        Caller caller,
-        string topic,
-        string group,
-        SystemProperties message,
-        int seconds
-    ) =>
-        await caller.Service.ChangeInvisibleDurationAsync(
-            new ChangeInvisibleDurationRequest
-            {
-                Topic = Caller.Named(topic),
-                Group = Caller.Named(group),
-                MessageId = message.MessageId,
-                ReceiptHandle = message.ReceiptHandle,
-                InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(seconds)),
-            },
-            caller.Options());
 }

@@ -32,8 +32,7 @@ public sealed class RemotingPortTests(SharedCluster shared)
 
         Assert.Null(proxy.RemotingEndpoint);
         using var caller = new Caller(proxy);
-        var request = new QueryRouteRequest { Topic = Caller.Named(await _cluster.TopicAsync()) };
-        Assert.Equal(Code.Ok, (await caller.Service.QueryRouteAsync(request, caller.Options())).Status.Code);
+        Assert.Equal(Code.Ok, (await caller.RouteAsync(await _cluster.TopicAsync())).Status.Code);
     }
 
     /// <summary>As a container does through Aspire's tunnel, where the proxy's own address means the container.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
-using RocketAspire.Client;
 using RocketAspire.Proxy.V2;
 using Status = RocketAspire.Proxy.V2.Status;
 using Timestamp = Google.Protobuf.WellKnownTypes.Timestamp;
@@ -21,17 +20,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
     [Fact]
     public async Task Wrong_input_is_a_status_and_each_is_written_down()
     {
-        await _cluster.Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig
-            {
-                TopicName = Topic,
-                ReadQueueNums = 1,
-                WriteQueueNums = 1,
-            },
-            null,
-            Ct
-        );
-        await TestSupport.Eventually.TrueAsync("a route", async () => await _cluster.Admin.GetRouteAsync(Topic, Ct) is not null);
+        await _cluster.TopicAsync(name: Topic);
         using var caller = new Caller(_cluster.Proxy, "status-table");
         using var nameless = new Caller(_cluster.Proxy, clientId: null);
         var lines = new List<string>();
@@ -82,9 +71,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
 
     private static IEnumerable<(string, string, Func<Task<Status>>)> Nameless(Caller caller)
     {
-        yield return ("QueryRoute", "no client id", async () =>
-            (await caller.Service.QueryRouteAsync(new() { Topic = Caller.Named(Topic) }, caller.Options())).Status
-        );
+        yield return ("QueryRoute", "no client id", async () => (await caller.RouteAsync(Topic)).Status);
         yield return ("SendMessage", "no client id", async () => (await caller.SendAsync(Caller.Text(Topic, "x"))).Status);
         yield return ("ReceiveMessage", "no client id", async () => (await caller.ReceiveAsync(Caller.Receive(Topic, Group))).Status);
         yield return ("Heartbeat", "no client id", async () => (await caller.Service.HeartbeatAsync(new(), caller.Options())).Status);
@@ -104,19 +91,10 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
             }
         )
         {
-            yield return ("QueryRoute", what, async () =>
-                (await caller.Service.QueryRouteAsync(new() { Topic = Caller.Named(topic) }, caller.Options())).Status
-            );
+            yield return ("QueryRoute", what, async () => (await caller.RouteAsync(topic)).Status);
             yield return ("SendMessage", what, async () => (await caller.SendAsync(Caller.Text(topic, "x"))).Status);
             yield return ("ReceiveMessage", what, async () => (await caller.ReceiveAsync(Caller.Receive(topic, Group))).Status);
-            yield return ("QueryAssignment", what, async () =>
-                (
-                    await caller.Service.QueryAssignmentAsync(
-                        new() { Topic = Caller.Named(topic), Group = Caller.Named(Group) },
-                        caller.Options()
-                    )
-                ).Status
-            );
+            yield return ("QueryAssignment", what, async () => (await caller.AssignmentsAsync(topic, Group)).Status);
         }
 
         foreach (
@@ -130,14 +108,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
         )
         {
             yield return ("ReceiveMessage", what, async () => (await caller.ReceiveAsync(Caller.Receive(Topic, group))).Status);
-            yield return ("QueryAssignment", what, async () =>
-                (
-                    await caller.Service.QueryAssignmentAsync(
-                        new() { Topic = Caller.Named(Topic), Group = Caller.Named(group) },
-                        caller.Options()
-                    )
-                ).Status
-            );
+            yield return ("QueryAssignment", what, async () => (await caller.AssignmentsAsync(Topic, group)).Status);
             yield return ("AckMessage", what, async () => (await caller.AckAsync(Topic, group, ("x", Expired))).Status);
         }
     }
@@ -206,9 +177,7 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
                     caller.Options()
                 )
             ).Status);
-        yield return ("RecallMessage", "a normal topic", async () =>
-            (await caller.Service.RecallMessageAsync(new() { Topic = Caller.Named(Topic), RecallHandle = "x" }, caller.Options())).Status
-        );
+        yield return ("RecallMessage", "a normal topic", async () => (await caller.RecallAsync(Topic, "x")).Status);
     }
 
     private static IEnumerable<(string, string, Func<Task<Status>>)> Receives(Caller caller)
@@ -258,63 +227,22 @@ public sealed class StatusTableTests(SharedCluster shared, ITestOutputHelper out
         )
         {
             yield return ("AckMessage", what, async () => (await caller.AckAsync(Topic, Group, ("x", handle))).Entries[0].Status);
-            yield return ("ChangeInvisibleDuration", what, async () => (
-                    await caller.Service.ChangeInvisibleDurationAsync(
-                        new()
-                        {
-                            Topic = Caller.Named(Topic),
-                            Group = Caller.Named(Group),
-                            MessageId = "x",
-                            ReceiptHandle = handle,
-                            InvisibleDuration = new() { Seconds = 30 },
-                        },
-                        caller.Options()
-                    )
-                ).Status);
-            yield return ("ForwardMessageToDeadLetterQueue", what, async () => (
-                    await caller.Service.ForwardMessageToDeadLetterQueueAsync(
-                        new()
-                        {
-                            Topic = Caller.Named(Topic),
-                            Group = Caller.Named(Group),
-                            MessageId = "x",
-                            ReceiptHandle = handle,
-                        },
-                        caller.Options()
-                    )
-                ).Status);
+            var message = new SystemProperties { MessageId = "x", ReceiptHandle = handle };
+            yield return ("ChangeInvisibleDuration", what, async () => (await caller.ChangeAsync(Topic, Group, message, 30)).Status);
+            yield return ("ForwardMessageToDeadLetterQueue", what, () => caller.GiveUpAsync(Topic, Group, message));
         }
 
         yield return ("AckMessage", "no entry", async () => (await caller.AckAsync(Topic, Group)).Status);
-        yield return ("ChangeInvisibleDuration", "invisible for days", async () => (
-                await caller.Service.ChangeInvisibleDurationAsync(
-                    new()
-                    {
-                        Topic = Caller.Named(Topic),
-                        Group = Caller.Named(Group),
-                        ReceiptHandle = Expired,
-                        InvisibleDuration = new() { Seconds = 500_000 },
-                    },
-                    caller.Options()
-                )
-            ).Status);
+        yield return ("ChangeInvisibleDuration", "invisible for days", async () =>
+            (await caller.ChangeAsync(Topic, Group, new() { ReceiptHandle = Expired }, 500_000)).Status);
     }
 
     private static IEnumerable<(string, string, Func<Task<Status>>)> Others(Caller caller)
     {
-        yield return ("Heartbeat", "a client without settings", async () =>
-            (await caller.Service.HeartbeatAsync(new() { ClientType = ClientType.Producer }, caller.Options())).Status
-        );
+        yield return ("Heartbeat", "a client without settings", () => caller.HeartbeatAsync(ClientType.Producer));
         yield return ("NotifyClientTermination", "a client without settings", async () =>
             (await caller.Service.NotifyClientTerminationAsync(new(), caller.Options())).Status
         );
-        yield return ("QueryAssignment", "a topic that isn't there", async () =>
-            (
-                await caller.Service.QueryAssignmentAsync(
-                    new() { Topic = Caller.Named("NotThere"), Group = Caller.Named(Group) },
-                    caller.Options()
-                )
-            ).Status
-        );
+        yield return ("QueryAssignment", "a topic that isn't there", async () => (await caller.AssignmentsAsync("NotThere", Group)).Status);
     }
 }

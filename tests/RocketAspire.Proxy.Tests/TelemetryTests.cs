@@ -1,7 +1,6 @@
 using Grpc.Core;
 using RocketAspire.Proxy.V2;
 using RocketAspire.TestSupport;
-using Status = RocketAspire.Proxy.V2.Status;
 
 namespace RocketAspire.Proxy.Tests;
 
@@ -138,28 +137,15 @@ public sealed class TelemetryTests(SharedCluster shared)
         using var told = stream;
         Assert.Equal((Code.Ok, "OK"), await BeatAsync(group));
         Assert.Equal((Code.IllegalConsumerGroup, "the specified group is blank"), await BeatAsync(null));
-        Assert.Equal(Code.Ok, (await LeaveAsync()).Code);
-        Assert.Equal(Code.UnrecognizedClientType, (await LeaveAsync()).Code);
+        Assert.Equal(Code.Ok, (await caller.LeaveAsync(group)).Code);
+        Assert.Equal(Code.UnrecognizedClientType, (await caller.LeaveAsync(group)).Code);
         Assert.Equal((Code.UnrecognizedClientType, "cannot find client settings for this client"), await BeatAsync(group));
 
         async Task<(Code, string)> BeatAsync(string? name)
         {
-            var status = (
-                await caller.Service.HeartbeatAsync(
-                    new HeartbeatRequest { Group = name is null ? null : Caller.Named(name), ClientType = ClientType.SimpleConsumer },
-                    caller.Options()
-                )
-            ).Status;
+            var status = await caller.HeartbeatAsync(ClientType.SimpleConsumer, name);
             return (status.Code, status.Message);
         }
-
-        async Task<Status> LeaveAsync() =>
-            (
-                await caller.Service.NotifyClientTerminationAsync(
-                    new NotifyClientTerminationRequest { Group = Caller.Named(group) },
-                    caller.Options()
-                )
-            ).Status;
     }
 
     [Fact]
@@ -168,12 +154,11 @@ public sealed class TelemetryTests(SharedCluster shared)
         using var caller = new Caller(_cluster.Proxy, "c5");
         var (stream, first) = await caller.TellAsync(Caller.Producer(await _cluster.TopicAsync(), await _cluster.TopicAsync()));
         using var told = stream;
-        var beat = new HeartbeatRequest { ClientType = ClientType.Producer };
-        Assert.Equal(Code.Ok, (await caller.Service.HeartbeatAsync(beat, caller.Options())).Status.Code);
+        Assert.Equal(Code.Ok, (await caller.HeartbeatAsync(ClientType.Producer)).Code);
         Assert.True(await told.ResponseStream.MoveNext(Ct).WaitAsync(Eventually.Limit, Ct), "the stream ended");
         Assert.Equal(first.Settings, told.ResponseStream.Current.Settings);
 
-        Assert.Equal(Code.Ok, (await caller.Service.HeartbeatAsync(beat, caller.Options())).Status.Code);
+        Assert.Equal(Code.Ok, (await caller.HeartbeatAsync(ClientType.Producer)).Code);
         await told.RequestStream.WriteAsync(
             new TelemetryCommand { Settings = Caller.Producer(await _cluster.TopicAsync()) },
             Ct
@@ -197,10 +182,7 @@ public sealed class TelemetryTests(SharedCluster shared)
                 request.AutoRenew = true;
                 request.InvisibleDuration = null;
             }));
-        await caller.Service.NotifyClientTerminationAsync(
-            new NotifyClientTerminationRequest { Group = Caller.Named(group) },
-            caller.Options()
-        );
+        await caller.LeaveAsync(group);
         var again = Assert.Single(await caller.ReceivedAsync(topic, group, 1));
         Assert.Equal((1, 2), (first.SystemProperties.DeliveryAttempt, again.SystemProperties.DeliveryAttempt));
     }

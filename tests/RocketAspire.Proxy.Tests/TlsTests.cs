@@ -17,10 +17,7 @@ public sealed class TlsTests(SharedCluster shared)
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         var topic = await _cluster.TopicAsync();
         using var plain = new Caller(_cluster.Proxy);
-        Assert.Equal(
-            Code.Ok,
-            (await plain.Service.QueryRouteAsync(new QueryRouteRequest { Topic = Caller.Named(topic) }, plain.Options())).Status.Code
-        );
+        Assert.Equal(Code.Ok, (await plain.RouteAsync(topic)).Status.Code);
 
         using var handler = new SocketsHttpHandler
         {
@@ -66,9 +63,7 @@ public sealed class TlsTests(SharedCluster shared)
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         var proxy = await _cluster.StartProxyAsync(static options => options with { Tls = new TlsSettings { Mode = TlsMode.Enforcing } });
         using var plain = new Caller(proxy);
-        await Assert.ThrowsAsync<Grpc.Core.RpcException>(async () =>
-            await plain.Service.QueryRouteAsync(new QueryRouteRequest { Topic = Caller.Named("Any") }, plain.Options())
-        );
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(async () => await plain.RouteAsync("Any"));
     }
 
     [Fact]
@@ -94,7 +89,7 @@ public sealed class TlsTests(SharedCluster shared)
             }
         }
 
-        var response = await caller.Service.QueryRouteAsync(new QueryRouteRequest { Topic = Caller.Named("") }, caller.Options());
+        var response = await caller.RouteAsync("");
         Assert.Equal(Code.IllegalTopic, response.Status.Code);
     }
 }

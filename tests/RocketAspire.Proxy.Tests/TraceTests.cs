@@ -43,17 +43,14 @@ public sealed class TraceTests(SharedCluster shared)
             Assert.False(await stream.ResponseStream.MoveNext(Ct));
         });
         await NoteAsync("heartbeat", () => caller.Service.HeartbeatAsync(new(), caller.Options()).ResponseAsync);
-        await NoteAsync("route", () => RouteAsync(topic));
+        await NoteAsync("route", () => caller.RouteAsync(topic));
         await NoteAsync("send", () => caller.SentAsync(Caller.Text(topic, "traced")));
         await NoteAsync("receive", async () => Assert.Single((await caller.ReceiveAsync(Caller.Receive(topic, group))).Messages));
         await NoteAsync("empty poll", async () => Assert.Equal(
             Code.MessageNotFound,
             (await caller.ReceiveAsync(Caller.Receive(topic, group, static r => r.LongPollingTimeout = new Duration()))).Status.Code));
-        await NoteAsync("failed route", () => RouteAsync("no such name"));
+        await NoteAsync("failed route", () => caller.RouteAsync("no such name"));
         Assert.Equal(exported, string.Join(", ", recorded));
-
-        Task RouteAsync(string name) =>
-            caller.Service.QueryRouteAsync(new() { Topic = Caller.Named(name) }, caller.Options()).ResponseAsync;
 
         // Exporters skip a span that isn't recorded at its end.
         async Task NoteAsync(string name, Func<Task> call)

@@ -65,10 +65,7 @@ public sealed class UserAccessTests : IAsyncLifetime
         using var user = Client("shop", "the shop's");
         await user.SentAsync(Caller.Text("Open", "allowed"));
         var got = Assert.Single(await user.ReceivedAsync("Open", "Friends", 1));
-        Assert.Equal(
-            Code.Ok,
-            (await user.AckAsync("Open", "Friends", (got.SystemProperties.MessageId, got.SystemProperties.ReceiptHandle))).Status.Code
-        );
+        await user.AckedAsync("Open", "Friends", got.SystemProperties);
         Refused(
             "User:shop has no permission to access Topic:Closed from 127.0.0.1, no matched policies.",
             (await user.SendAsync(Caller.Text("Closed", "no"))).Status

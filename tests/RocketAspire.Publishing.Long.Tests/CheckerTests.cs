@@ -37,8 +37,7 @@ public sealed class CheckerTests : FolderCase
         Published.To(Folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
         var units = Directory.GetFiles(Folder["out/10.0.0.1/systemd"]);
         Assert.Equal(4, units.Length);
-        var (code, output) = await Programs.RunAsync(Folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]);
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(Folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]).SucceededAsync();
         Assert.DoesNotContain(Folder.Path, output, StringComparison.Ordinal);
     }
 
@@ -47,8 +46,7 @@ public sealed class CheckerTests : FolderCase
     {
         Programs.Need("kubectl", "the kustomization isn't built");
         Published.To(Folder["out"], ["--publish", "kubernetes"], AccessTests.Protect);
-        var (code, output) = await Programs.RunAsync(Folder["out"], null, "kubectl", "kustomize");
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(Folder["out"], null, "kubectl", "kustomize").SucceededAsync();
         Assert.Contains("ROCKETMQ_NODES_SECRET: " + Convert.ToBase64String("a-secret-of-the-test"u8), output, StringComparison.Ordinal);
         Assert.Equal("a-secret-of-the-test", SecretsFile.Read(Folder["out"])[PublishedSecrets.SecretVariable]);
     }
@@ -60,9 +58,8 @@ public sealed class CheckerTests : FolderCase
         var program = await ComposeAsync();
         Assert.SkipWhen(
             program is null, "neither docker compose nor a podman-compose with 'config' is installed: the file is only read by its rules");
-        var (code, output) = await Programs.RunAsync(
-            Folder["out"], null, program[0], [.. program.Skip(1), "-f", "docker-compose.yml", "config"]);
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(
+            Folder["out"], null, program[0], [.. program.Skip(1), "-f", "docker-compose.yml", "config"]).SucceededAsync();
         Assert.Contains("broker-b-s", output, StringComparison.Ordinal);
     }
 

@@ -21,10 +21,9 @@ public sealed class FullHeapTests : FolderCase
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
         Programs.Need("javac", "it compiles the broker");
-        Directory.CreateDirectory(Folder["rocketmq/bin"]);
-        File.WriteAllText(Folder["rocketmq/Broker.java"], Broker);
+        Folder.Write("rocketmq/Broker.java", Broker);
         foreach (var launcher in (string[])["rocketmq/bin/mqnamesrv", "rocketmq/bin/mqbroker"])
-            File.WriteAllText(Folder[launcher], """cd "$ROCKETMQ_HOME" && javac Broker.java && java $JAVA_OPT_EXT Broker""");
+            Folder.Write(launcher, """cd "$ROCKETMQ_HOME" && javac Broker.java && java $JAVA_OPT_EXT Broker""");
         new PlanPublisher(Folder["out"], kind).Publish(PlanPublisher.Usual, "heap=-Xmx256m");
         var environment = new Dictionary<string, string>
         {

@@ -6,7 +6,7 @@ namespace RocketAspire.Publishing.Long.Tests;
 public sealed class FurtherCasesTests
 {
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(FolderCase.Kinds), MemberType = typeof(FolderCase))]
     public void No_long_sequence_of_changes_separates_a_node_from_its_data(string kind)
     {
         using var changes = new SeededChangesTests();

@@ -11,7 +11,6 @@ public sealed class HostStartTests : HostScriptsCase
     public async Task A_taken_port_an_open_store_and_a_node_that_ends_at_once_are_told()
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
         File.WriteAllText(Folder["rocketmq/bin/mqbroker"], "echo no Java here; exit 1\n");
         await InstallAsync();
         using (var held = new TcpListener(IPAddress.Loopback, Port(9876)))

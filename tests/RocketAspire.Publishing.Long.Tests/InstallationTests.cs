@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Publishing.Tests.Hosts;
 using RocketAspire.TestSupport;
@@ -11,7 +12,6 @@ public sealed class InstallationTests : HostScriptsCase
     public async Task Installing_starting_and_stopping_twice_does_it_once()
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
         try
         {
             await InstallTwice();
@@ -26,30 +26,26 @@ public sealed class InstallationTests : HostScriptsCase
         {
             await RunAsync("stop.sh");
         }
-        Assert.False(OwnNodes.IsTaken(Port(10911)) || OwnNodes.IsTaken(Port(9876)), "a stopped node still listens");
+        Assert.True(PortCheck.IsFree(Port(10911)) && PortCheck.IsFree(Port(9876)), "a stopped node still listens");
     }
 
     [Fact]
     public async Task An_installation_under_a_tight_umask_leaves_its_folders_open_and_repairs_an_earlier_one()
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
-        var environment = Prefix;
-        environment["ROCKETMQ_HOME"] = Folder["rocketmq"];
         const string Script = """
             umask 027
             mkdir -p "$PREFIX/etc" "$PREFIX/data/rocketmq" "$PREFIX/etc/rocketmq" && chmod 755 "$PREFIX" "$PREFIX/etc"
             sh install.sh >/dev/null && cd "$PREFIX" && find . -type d ! -perm -o+x
             """;
 
-        Assert.Equal((0, "./data/rocketmq\n"), await Programs.RunAsync(Host, environment, "sh", "-c", Script.ReplaceLineEndings("\n")));
+        Assert.Equal((0, "./data/rocketmq\n"), await Programs.RunAsync(Host, PrefixAndHome, "sh", "-c", Script.ReplaceLineEndings("\n")));
     }
 
     [Fact]
     public async Task A_restart_leaves_a_node_running_that_could_not_start_again()
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
         try
         {
             await InstallTwice();
@@ -61,7 +57,7 @@ public sealed class InstallationTests : HostScriptsCase
 
             Assert.Equal(2, code);
             Assert.Contains("it can't read /none/bin/java", output, StringComparison.Ordinal);
-            Assert.True(OwnNodes.IsTaken(Port(9876)), "the node was stopped");
+            Assert.False(PortCheck.IsFree(Port(9876)), "the node was stopped");
         }
         finally
         {
@@ -95,12 +91,9 @@ public sealed class InstallationTests : HostScriptsCase
     public async Task Settings_for_RocketMQ_4_are_not_installed_for_RocketMQ_5()
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Folder["rocketmq/lib"]).FullName, "rocketmq-common-5.3.3.jar"), "");
+        Folder.Write("rocketmq/lib/rocketmq-common-5.3.3.jar");
         File.WriteAllText(Path.Combine(Host, "release.txt"), "4.7.0\n");
-        var variables = new Dictionary<string, string>(Prefix) { ["ROCKETMQ_HOME"] = Folder["rocketmq"] };
-
-        var (code, output) = await Programs.RunAsync(Host, variables, "sh", "install.sh");
+        var (code, output) = await Programs.RunAsync(Host, PrefixAndHome, "sh", "install.sh");
 
         Assert.Equal(2, code);
         Assert.Contains("these settings are for RocketMQ 4", output, StringComparison.Ordinal);

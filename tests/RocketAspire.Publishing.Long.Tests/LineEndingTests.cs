@@ -25,8 +25,7 @@ public sealed class LineEndingTests : FolderCase
 
     private async Task GitAsync(params string[] args)
     {
-        var (code, output) = await Programs.RunAsync(
-            Folder["repository"], null, "git", ["-c", "core.autocrlf=true", "-c", "core.safecrlf=false", .. args]);
-        Assert.True(code == 0, output);
+        await Programs.RunAsync(
+            Folder["repository"], null, "git", ["-c", "core.autocrlf=true", "-c", "core.safecrlf=false", .. args]).SucceededAsync();
     }
 }

@@ -12,11 +12,11 @@ public sealed class PromtoolTests : FolderCase
     private const string Group = $"{Cluster},node_id=\"broker-a\",consumer_group=\"g\",topic=\"t\",is_system=\"false\"";
 
     [Theory]
-    [MemberData(nameof(AlertRulesTests.Targets), MemberType = typeof(AlertRulesTests))]
+    [MemberData(nameof(Targets))]
     public async Task A_sound_cluster_raises_no_alert_and_each_fault_raises_its_own(string target)
     {
         Programs.Need("promtool", "alert rules aren't checked");
-        Publish(target);
+        PublishAs(target + " --topology 2m-2s-sync", static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
         var (sound, faulty) = (Series(isSound: true), Series(isSound: false));
         string[] alerts =
         [
@@ -27,8 +27,7 @@ public sealed class PromtoolTests : FolderCase
         await File.WriteAllTextAsync(Folder["out/test.yml"], JsonSerializer.Serialize(tests), TestContext.Current.CancellationToken);
         foreach (var command in (string[])["check rules --lint-fatal alerts.yml", "test rules test.yml"])
         {
-            var (code, output) = await Programs.RunAsync(Folder["out"], null, "promtool", command.Split(' '));
-            Assert.True(code == 0, output);
+            await Programs.RunAsync(Folder["out"], null, "promtool", command.Split(' ')).SucceededAsync();
         }
 
         static object Case(IEnumerable<(string Name, string Values)> series, string[] firing) => new
@@ -53,9 +52,7 @@ public sealed class PromtoolTests : FolderCase
         Programs.Need("promtool", "alert rules aren't checked");
         new PlanPublisher(Folder["out"], "compose").Publish(PlanPublisher.Usual with { ClusterName = "the \"shop\" (\\" });
 
-        var (code, output) = await Programs.RunAsync(Folder["out"], null, "promtool", "check", "rules", "alerts.yml");
-
-        Assert.True(code == 0, output);
+        await Programs.RunAsync(Folder["out"], null, "promtool", "check", "rules", "alerts.yml").SucceededAsync();
     }
 
     /// <summary>A lost node's series just end, as they do when its target vanishes. The root disk is full, but holds no store.</summary>
@@ -87,12 +84,5 @@ public sealed class PromtoolTests : FolderCase
         yield return ("kubelet_volume_stats_capacity_bytes" + Claim, "100x30");
         yield return ("kube_statefulset_replicas{namespace=\"rocketmq\",statefulset=\"namesrv\"}", "2x30");
         yield return ("kube_statefulset_status_replicas_ready{namespace=\"rocketmq\",statefulset=\"namesrv\"}", isSound ? "2x30" : "1x30");
-    }
-
-    private string Publish(string target)
-    {
-        Published.To(Folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
-            static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
-        return File.ReadAllText(Folder["out/alerts.yml"]);
     }
 }

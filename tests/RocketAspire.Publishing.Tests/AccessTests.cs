@@ -10,15 +10,14 @@ public sealed class AccessTests : FolderCase
 {
     private const string Secret = "a-secret-of-the-test";
 
-    public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
-
     [Theory]
     [MemberData(nameof(Targets))]
     public void Secrets_stand_only_in_private_environment_files(string target)
     {
         foreach (var tag in (string[])["5.5.0", "4.9.8"])
         {
-            Assert.DoesNotContain(Secret, Publish(tag, $"{target} --image-tag {tag}", Protect), StringComparison.Ordinal);
+            var summary = Published.To(Folder[tag], ["--publish", .. target.Split(' '), "--image-tag", tag], Protect);
+            Assert.DoesNotContain(Secret, summary, StringComparison.Ordinal);
             AssertOnlyInEnvironmentFiles(tag);
         }
     }
@@ -27,7 +26,7 @@ public sealed class AccessTests : FolderCase
     [MemberData(nameof(Targets))]
     public async Task Hand_written_users_reach_the_broker_only_through_its_private_copy(string target)
     {
-        Publish("out", target, static cluster => cluster.WithBrokerSetting("authenticationEnabled", "true")
+        PublishAs(target, static cluster => cluster.WithBrokerSetting("authenticationEnabled", "true")
             .WithBrokerSetting("initAuthenticationUser", """{"username":"admin","password":"first $ecret"}""")
             .WithBrokerSetting("innerClientAuthenticationCredentials", $$"""{"accessKey":"nodes","secretKey":"{{Secret}} two"}"""));
         AssertOnlyInEnvironmentFiles("out");
@@ -50,15 +49,13 @@ public sealed class AccessTests : FolderCase
     [InlineData("5.3.3", "authenticationEnabled", "broker-a keeps users, and needs a super user")]
     public void A_protection_without_effect_is_refused(string tag, string key, string problem) => Assert.StartsWith(
         problem,
-        Assert.Throws<RocketMQSettingException>(() =>
-            Publish("out", "compose --image-tag " + tag, cluster => cluster.WithBrokerSetting(key, "true"))).Message,
+        RefusalOf("compose --image-tag " + tag, cluster => cluster.WithBrokerSetting(key, "true")),
         StringComparison.Ordinal);
 
     [Fact]
     public void A_group_that_pops_is_refused_for_RocketMQ_4() => Assert.StartsWith(
         "group parcels: RocketMQ 4.9.8 has no pop",
-        Assert.Throws<RocketMQSettingException>(() =>
-            Publish("out", "compose --image-tag 4.9.8", static cluster => cluster.AddConsumerGroup("parcels").WithPop())).Message,
+        RefusalOf("compose --image-tag 4.9.8", static cluster => cluster.AddConsumerGroup("parcels").WithPop()),
         StringComparison.Ordinal);
 
     [Theory]
@@ -70,7 +67,7 @@ public sealed class AccessTests : FolderCase
         File.WriteAllText(Folder["given.yml"], declarations);
         var connection = "";
 
-        Publish("out", "compose --image-tag " + tag, cluster => connection =
+        PublishAs("compose --image-tag " + tag, cluster => connection =
             cluster.WithTopicsFile(Folder["given.yml"]).GetConsumerGroup("parcels").Resource.ConnectionStringExpression.ValueExpression);
 
         Assert.Contains($"Pop={pop}", connection, StringComparison.Ordinal);
@@ -80,7 +77,7 @@ public sealed class AccessTests : FolderCase
     [Fact]
     public void The_summary_names_missing_accounts_differences_and_switches()
     {
-        var said = Publish("out", "compose --image-tag 4.9.8", static _ => { });
+        var said = PublishAs("compose --image-tag 4.9.8");
         Assert.Contains("NO ACCOUNTS", said, StringComparison.Ordinal);
         Assert.Contains("unlike in development: RocketMQ 4.9.8 has no proxy", said, StringComparison.Ordinal);
         Assert.Contains("the command line and settings: --publish compose, --image-tag 4.9.8", said, StringComparison.Ordinal);
@@ -90,7 +87,7 @@ public sealed class AccessTests : FolderCase
     [Fact]
     public void Brokers_and_proxy_have_the_features_and_limits_of_development()
     {
-        Publish("out", "compose", static cluster => cluster.WithBrokerSetting("timerMaxDelaySec", "604800"));
+        PublishAs("compose", static cluster => cluster.WithBrokerSetting("timerMaxDelaySec", "604800"));
         var conf = Published.Conf(Folder["out/conf/broker-a/broker-a.properties"]);
         Assert.All(
             ["enablePropertyFilter", "recallMessageEnable", "slaveReadEnable", "enableLmq", "enableMultiDispatch"],
@@ -104,7 +101,7 @@ public sealed class AccessTests : FolderCase
     [InlineData("single --image-tag 5.3.3", null)]
     public void The_proxy_checks_no_kinds_where_slaves_would_lose_topics_with_a_kind(string cluster, bool? checks)
     {
-        var said = Publish("out", "compose --topology " + cluster, static _ => { });
+        var said = PublishAs("compose --topology " + cluster);
         Assert.Equal(checks, (bool?)JsonNode.Parse(File.ReadAllText(Folder["out/conf/rmq-proxy.json"]))!["enableTopicMessageTypeCheck"]);
         Assert.Equal(checks == false, said.Contains("can't copy kinds", StringComparison.Ordinal));
     }
@@ -112,7 +109,7 @@ public sealed class AccessTests : FolderCase
     [Fact]
     public void The_declarations_are_one_file()
     {
-        Publish("out", "compose", static cluster => cluster.AddConsumerGroup("parcels").WithMaxRetries(5)
+        PublishAs("compose", static cluster => cluster.AddConsumerGroup("parcels").WithMaxRetries(5)
             .WithSubscription(cluster.AddTopic("orders", "Orders").WithQueues(8).WithKind(TopicKind.Fifo), "paid"));
         Assert.Equal(
             """
@@ -150,7 +147,4 @@ public sealed class AccessTests : FolderCase
                 Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Folder[$"{folder}/{path}"]));
         }
     }
-
-    private string Publish(string folder, string target, Action<IResourceBuilder<RocketMQClusterResource>> shape) =>
-        Published.To(Folder[folder], ["--publish", .. target.Split(' ')], shape);
 }

@@ -7,8 +7,6 @@ namespace RocketAspire.Publishing.Tests;
 /// <summary>The published rules of Prometheus, checked against what Apache RocketMQ 5.3.3 has served.</summary>
 public sealed partial class AlertRulesTests : FolderCase
 {
-    public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
-
     [Fact]
     public void Each_metric_and_label_is_one_that_Apache_serves()
     {
@@ -49,8 +47,7 @@ public sealed partial class AlertRulesTests : FolderCase
 
     private string Publish(string target)
     {
-        Published.To(Folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
-            static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
+        PublishAs(target + " --topology 2m-2s-sync", static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
         return File.ReadAllText(Folder["out/alerts.yml"]);
     }
 }

@@ -21,14 +21,14 @@ public sealed class ClosedByDefaultTests : FolderCase
     [MemberData(nameof(Reached))]
     public void A_new_cluster_that_others_reach_has_accounts_and_keeps_their_secrets(string target)
     {
-        var summary = Publish(target, WithShop);
+        var summary = PublishAs(target, WithShop);
         var files = Published.Files(Folder["out"]);
 
         Assert.Equal([true], Closed);
         Assert.Contains("account service-shop (ROCKETMQ_SERVICE_SHOP_SECRET): may send to Refunds, and consume Orders as parcels", summary);
         Assert.Matches(@"(?s)secrets are in \S*\.env.*connect a service with NameServers=.*WithAuthentication\(\) in an AppHost", summary);
         Assert.DoesNotContain(Output.Secrets["ROCKETMQ_SERVICE_SHOP_SECRET"], summary);
-        Assert.Contains("nothing changes", Publish(target, WithShop));
+        Assert.Contains("nothing changes", PublishAs(target, WithShop));
         Assert.Equal(files, Published.Files(Folder["out"]));
     }
 
@@ -36,12 +36,12 @@ public sealed class ClosedByDefaultTests : FolderCase
     [MemberData(nameof(Reached))]
     public void An_open_cluster_needs_the_switch_or_the_call_once_and_stays_open(string target)
     {
-        Assert.Contains("NO ACCOUNTS", Publish(target, static cluster => cluster.WithAuthentication().PublishWithoutAccounts()));
-        Assert.Contains("nothing changes", Publish(target));
+        Assert.Contains("NO ACCOUNTS", PublishAs(target, static cluster => cluster.WithAuthentication().PublishWithoutAccounts()));
+        Assert.Contains("nothing changes", PublishAs(target));
         Assert.Equal([false], Closed);
         Assert.Empty(Output.Secrets);
 
-        Assert.Contains("plan an outage", Publish(target + " --accounts true"));
+        Assert.Contains("plan an outage", PublishAs(target + " --accounts true"));
         Assert.Equal([true], Closed);
     }
 
@@ -51,14 +51,14 @@ public sealed class ClosedByDefaultTests : FolderCase
     [InlineData(Hosts + " --image-tag 4.9.8")]
     public void Accounts_stay_without_the_call_and_go_only_with_the_switch(string target)
     {
-        Publish(target, static cluster => WithShop(cluster.WithAuthentication()));
+        PublishAs(target, static cluster => WithShop(cluster.WithAuthentication()));
         var secrets = Output.Secrets;
 
-        Assert.Contains("nothing changes", Publish(target, WithShop));
+        Assert.Contains("nothing changes", PublishAs(target, WithShop));
         Assert.Equal(secrets, Output.Secrets);
 
-        Assert.Contains("ALL ACCOUNTS ARE REMOVED", Publish(target + " --accounts false", WithShop));
-        Publish(target, WithShop);
+        Assert.Contains("ALL ACCOUNTS ARE REMOVED", PublishAs(target + " --accounts false", WithShop));
+        PublishAs(target, WithShop);
         Assert.Equal([false], Closed);
         // The restart that opens the brokers still needs it.
         Assert.Equal(secrets[PublishedSecrets.SecretVariable], Output.Secrets[PublishedSecrets.FormerSecretVariable]);
@@ -67,31 +67,31 @@ public sealed class ClosedByDefaultTests : FolderCase
     [Fact]
     public void A_Compose_cluster_on_loopback_is_open_until_its_user_decides_for_other_machines()
     {
-        Publish("compose");
+        PublishAs("compose");
         Assert.Equal([false], Closed);
 
-        Assert.Contains("other machines would reach broker-a, ", Refusal("compose --host 10.0.0.1"));
-        Publish("compose --host 10.0.0.1 --accounts false");
-        Assert.Contains("nothing changes", Publish("compose --host 10.0.0.1"));
+        Assert.Contains("other machines would reach broker-a, ", RefusalOf("compose --host 10.0.0.1"));
+        PublishAs("compose --host 10.0.0.1 --accounts false");
+        Assert.Contains("nothing changes", PublishAs("compose --host 10.0.0.1"));
     }
 
     [Fact]
     public void Only_the_loopback_address_closes_a_Compose_cluster_to_other_machines()
     {
-        Publish("compose --host 10.0.0.1");
+        PublishAs("compose --host 10.0.0.1");
 
-        Assert.Contains("pass --host 10.0.0.1 again", Refusal("compose"));
-        Assert.Contains("ports are open only on 127.0.0.1", Publish("compose --host 127.0.0.1"));
-        Assert.Contains("nothing changes", Publish("compose"));
+        Assert.Contains("pass --host 10.0.0.1 again", RefusalOf("compose"));
+        Assert.Contains("ports are open only on 127.0.0.1", PublishAs("compose --host 127.0.0.1"));
+        Assert.Contains("nothing changes", PublishAs("compose"));
     }
 
     [Fact]
     public void An_own_address_of_the_brokers_does_not_hide_a_forgotten_host()
     {
-        Publish("compose", OwnAddress);
-        Publish("compose --host 10.0.0.1 --accounts true", OwnAddress);
+        PublishAs("compose", OwnAddress);
+        PublishAs("compose --host 10.0.0.1 --accounts true", OwnAddress);
 
-        Assert.Contains("pass --host 10.0.0.1 again", Refusal("compose", OwnAddress));
+        Assert.Contains("pass --host 10.0.0.1 again", RefusalOf("compose", OwnAddress));
 
         static void OwnAddress(IResourceBuilder<RocketMQClusterResource> cluster) => cluster.WithBrokerSetting("brokerIP1", "10.0.0.1");
     }
@@ -100,14 +100,14 @@ public sealed class ClosedByDefaultTests : FolderCase
     public void Accounts_of_own_settings_get_no_others_and_do_not_vanish_with_their_lines()
     {
         const string Target = Hosts + " --image-tag 4.9.8";
-        Assert.Contains("reach broker-a-s, broker-b, broker-b-s without", Refusal(Target, Own("broker-a")));
+        Assert.Contains("reach broker-a-s, broker-b, broker-b-s without", RefusalOf(Target, Own("broker-a")));
 
-        Publish(Target, Own(null));
+        PublishAs(Target, Own(null));
         Assert.Empty(Output.Secrets);
 
-        Assert.Contains("demands accounts, and broker-a, ", Refusal(Target));
-        Assert.Contains("aclEnable: the cluster's generated accounts set it", Refusal(Target + " --accounts true", Own(null)));
-        Assert.Contains("gives administrator, application the secrets of this folder", Publish(Target + " --accounts true"));
+        Assert.Contains("demands accounts, and broker-a, ", RefusalOf(Target));
+        Assert.Contains("aclEnable: the cluster's generated accounts set it", RefusalOf(Target + " --accounts true", Own(null)));
+        Assert.Contains("gives administrator, application the secrets of this folder", PublishAs(Target + " --accounts true"));
 
         static Action<IResourceBuilder<RocketMQClusterResource>> Own(string? node) =>
             one => one.WithBrokerSetting("aclEnable", "true", node);
@@ -120,9 +120,9 @@ public sealed class ClosedByDefaultTests : FolderCase
     public void A_release_whose_proxy_would_withhold_messages_is_refused_with_choices_that_work(string choice)
     {
         const string Target = Hosts + " --image-tag 5.3.3";
-        Assert.Matches("gRPC consumers no messages.*--image-tag.*--proxy false.*--accounts false", Refusal(Target));
+        Assert.Matches("gRPC consumers no messages.*--image-tag.*--proxy false.*--accounts false", RefusalOf(Target));
 
-        Assert.DoesNotContain("gRPC consumers get no messages", Publish($"{Target} {choice}"));
+        Assert.DoesNotContain("gRPC consumers get no messages", PublishAs($"{Target} {choice}"));
     }
 
     [Theory]
@@ -132,23 +132,23 @@ public sealed class ClosedByDefaultTests : FolderCase
     public void Replicas_that_would_copy_no_offsets_behind_the_gateway_of_Compose_are_refused(string choice)
     {
         const string Target = "compose --host 10.0.0.1 --image-tag 4.9.8";
-        Assert.Matches("copy no consumer offsets.*--image-tag.*--host.*--accounts false", Refusal(Target));
+        Assert.Matches("copy no consumer offsets.*--image-tag.*--host.*--accounts false", RefusalOf(Target));
 
-        Assert.Contains("is written", Publish($"{Target} {choice}"));
+        Assert.Contains("is written", PublishAs($"{Target} {choice}"));
     }
 
     [Fact]
     public void A_cluster_that_has_such_a_proxy_already_can_be_published_again()
     {
-        Publish(Hosts);
+        PublishAs(Hosts);
 
-        Assert.Contains("gRPC consumers get no messages", Publish(Hosts + " --image-tag 5.3.3"));
+        Assert.Contains("gRPC consumers get no messages", PublishAs(Hosts + " --image-tag 5.3.3"));
     }
 
     [Fact]
     public void Authorization_without_authentication_closes_nothing()
     {
-        var refusal = Refusal(Hosts, static cluster => cluster.WithBrokerSetting("authorizationEnabled", "true")
+        var refusal = RefusalOf(Hosts, static cluster => cluster.WithBrokerSetting("authorizationEnabled", "true")
             .WithBrokerSetting("initAuthenticationUser", """{"username":"admin","password":"a-secret-of-the-test"}"""));
 
         Assert.Contains("without an account", refusal);
@@ -157,10 +157,10 @@ public sealed class ClosedByDefaultTests : FolderCase
     [Fact]
     public void The_switch_for_all_clusters_opens_none_that_has_accounts()
     {
-        Publish(Hosts, WithSecond);
+        PublishAs(Hosts, WithSecond);
 
-        Assert.Contains("applies to all clusters, and would open rocketmq", Refusal(Hosts + " --accounts false", WithSecond));
-        Publish(Hosts + " --RocketMQ:audit:Accounts=false", WithSecond);
+        Assert.Contains("applies to all clusters, and would open rocketmq", RefusalOf(Hosts + " --accounts false", WithSecond));
+        PublishAs(Hosts + " --RocketMQ:audit:Accounts=false", WithSecond);
 
         Assert.Contains(PublishedSecrets.SecretVariable, FormerFolder.Open(Folder["out/rocketmq"]).Secrets.Keys);
         Assert.DoesNotContain(PublishedSecrets.SecretVariable, FormerFolder.Open(Folder["out/audit"]).Secrets.Keys);
@@ -171,7 +171,7 @@ public sealed class ClosedByDefaultTests : FolderCase
     [Fact]
     public void A_renamed_cluster_keeps_the_secrets_of_its_clients_or_asks_for_them()
     {
-        Publish(Hosts);
+        PublishAs(Hosts);
         var secrets = Output.Secrets;
         var files = Directory.GetFiles(Folder["out"], "secrets.env", SearchOption.AllDirectories);
         var text = File.ReadAllText(files[0]);
@@ -199,10 +199,4 @@ public sealed class ClosedByDefaultTests : FolderCase
         var shop = cluster.ApplicationBuilder.AddExecutable("shop", "shop", ".");
         shop.WithReference(cluster.AddTopic("refunds", "Refunds")).WithReference(parcels);
     }
-
-    private string Publish(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
-        Published.To(Folder["out"], ["--publish", .. target.Split(' ')], shape);
-
-    private string Refusal(string target, Action<IResourceBuilder<RocketMQClusterResource>>? shape = null) =>
-        Assert.Throws<RocketMQSettingException>(() => Publish(target, shape)).Message;
 }

@@ -35,7 +35,7 @@ public sealed class DefectWarningTests : FolderCase
     }
 
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(Kinds))]
     public void The_repair_restarts_the_brokers_and_stays_until_it_is_turned_off(string kind)
     {
         var publisher = new PlanPublisher(Folder["out"], kind);
@@ -68,7 +68,7 @@ public sealed class DefectWarningTests : FolderCase
     }
 
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(Kinds))]
     public void A_new_group_with_controllers_needs_a_named_release(string kind)
     {
         var publisher = new PlanPublisher(Folder["out"], kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };

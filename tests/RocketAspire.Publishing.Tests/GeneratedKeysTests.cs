@@ -101,7 +101,7 @@ public sealed class GeneratedKeysTests : FolderCase
     }
 
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(Kinds))]
     public void A_folder_with_unread_settings_loses_them_and_an_upgrade_brings_them_back(string kind)
     {
         var publisher = new PlanPublisher(Folder.Path, kind);

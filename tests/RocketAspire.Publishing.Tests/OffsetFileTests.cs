@@ -44,8 +44,7 @@ public sealed class OffsetFileTests : FolderCase
         async Task RunAsync(bool hasLmq, params string[] words)
         {
             File.WriteAllText(Folder["broker.conf"], Settings(hasLmq));
-            var (code, output) = await Programs.RunAsync(Folder.Path, environment, "sh", words);
-            Assert.True(code == 0, output);
+            await Programs.RunAsync(Folder.Path, environment, "sh", words).SucceededAsync();
         }
     }
 
@@ -62,8 +61,7 @@ public sealed class OffsetFileTests : FolderCase
         await AssertCasesAsync(Store, Cases[1..2], async hasLmq =>
         {
             File.WriteAllText(conf, Settings(hasLmq));
-            var (code, output) = await Programs.RunAsync(host, null, "sh", "run-node.sh", "mqbroker", conf);
-            Assert.True(code == 0, output);
+            await Programs.RunAsync(host, null, "sh", "run-node.sh", "mqbroker", conf).SucceededAsync();
         });
     }
 
@@ -133,8 +131,7 @@ public sealed class OffsetFileTests : FolderCase
     private void MakeLauncher()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
-        Directory.CreateDirectory(Folder["rocketmq/bin"]);
-        foreach (var launcher in (string[])["mqnamesrv", "mqbroker"]) File.WriteAllText(Folder["rocketmq/bin/" + launcher], "exit 0\n");
+        foreach (var launcher in (string[])["mqnamesrv", "mqbroker"]) Folder.Write("rocketmq/bin/" + launcher, "exit 0\n");
     }
 
     /// <summary>The store's files, each with its age in seconds, and the one whose offsets the broker must get.</summary>

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Reflection;
 
 namespace RocketAspire.Publishing.Tests;
@@ -25,19 +23,5 @@ internal static class OwnNodes
             );
         }
         File.WriteAllText(Path.Combine(home, "bin", "run.sh"), $"\"{Server}\" \"$@\"\n");
-    }
-
-    public static bool IsTaken(int port)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            return false;
-        }
-        catch (SocketException)
-        {
-            return true;
-        }
     }
 }

@@ -2,11 +2,12 @@ using System.Text;
 using RocketAspire.Hosting;
 using RocketAspire.Production.Deploying;
 using RocketAspire.Production.Publishing;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>A folder that is published again and again.</summary>
-public sealed class RenewedFolderTests : FolderCase
+public sealed class RenewedFolderTests : TemporaryFolderCase
 {
     /// <summary>The comment "订单" in GBK.</summary>
     private static readonly byte[] GbkComment = [.. "# "u8, 0xB6, 0xA9, 0xB5, 0xA5, .. "\n"u8];

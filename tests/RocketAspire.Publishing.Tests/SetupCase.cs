@@ -7,17 +7,9 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>The published <c>setup.sh</c> on our own brokers, with an <c>mqadmin</c> that records calls and processes.</summary>
-public abstract partial class SetupCase : IDisposable
+public abstract partial class SetupCase : FolderCase
 {
-    private protected TemporaryFolder Folder { get; } = new();
-
     private protected static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    public void Dispose()
-    {
-        Folder.Dispose();
-        GC.SuppressFinalize(this);
-    }
 
     [GeneratedRegex("^await_cluster '[^']*'", RegexOptions.Multiline)]
     private static partial Regex NameServers();

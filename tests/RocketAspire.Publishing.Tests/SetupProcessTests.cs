@@ -28,8 +28,7 @@ public sealed class SetupProcessTests : SetupCase
     public async Task Apaches_release_without_a_JDK_is_told_in_one_line()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
-        Directory.CreateDirectory(Folder["home/lib"]);
-        File.WriteAllText(Folder["home/lib/rocketmq-tools-5.5.0.jar"], "");
+        Folder.Write("home/lib/rocketmq-tools-5.5.0.jar", "");
         var bin = Directory.CreateDirectory(Folder["bin"]).FullName;
         await Programs.RunAsync(bin, null, "bash", "-c", "ln -s $(type -P cat date dirname grep ls mkdir mktemp rm sh tail touch) .");
 
@@ -43,8 +42,7 @@ public sealed class SetupProcessTests : SetupCase
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
         Published.To(Folder["out"], ["--topology", "single", "--publish", "compose"], static cluster => cluster.WithAuthentication());
-        Directory.CreateDirectory(Folder["home/bin"]);
-        File.WriteAllText(Folder["home/bin/mqadmin"], mqadmin);
+        Folder.Write("home/bin/mqadmin", mqadmin);
         var temporary = Directory.CreateDirectory(Folder["tmp"]).FullName;
         var run = await TryAsync([("TMPDIR", temporary), .. variables]);
         Assert.Empty(Directory.GetFileSystemEntries(temporary));

@@ -10,7 +10,7 @@ namespace RocketAspire.Publishing.Tests;
 public sealed class TlsTests : FolderCase
 {
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(Kinds))]
     public void Certificates_and_options_reach_the_nodes_and_git_ignores_the_key(string kind)
     {
         var publisher = new PlanPublisher(Folder["out"], kind);

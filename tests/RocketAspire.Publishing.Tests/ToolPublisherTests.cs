@@ -30,8 +30,6 @@ public sealed class ToolPublisherTests : FolderCase
 
     private readonly Dictionary<string, string> _environment = [];
 
-    private string Out => Folder["out"];
-
     private IReadOnlyDictionary<string, string> Secrets => FormerFolder.Open(Out).Secrets;
 
     [Fact]

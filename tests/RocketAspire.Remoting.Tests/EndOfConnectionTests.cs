@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -295,11 +296,11 @@ public sealed class EndOfConnectionTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        var held = PortHolder.Describe(port);
+        var held = SystemPorts.Current.DescribeListener(port);
         listener.Stop();
 
         if (OperatingSystem.IsLinux()) Assert.StartsWith($"process {Environment.ProcessId} (", held);
-        Assert.Null(PortHolder.Describe(port));
+        Assert.Null(SystemPorts.Current.DescribeListener(port));
     }
 
     [Fact]

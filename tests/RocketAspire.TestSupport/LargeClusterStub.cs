@@ -66,17 +66,10 @@ public sealed class LargeClusterStub : IAsyncDisposable
         {
             RequestCode.GetConsumerConnectionList => request.CreateResponse(ResponseCode.ConsumerNotOnline),
             RequestCode.GetRouteinfoByTopic => request.CreateResponse(ResponseCode.TopicNotExist),
-            RequestCode.GetMinOffset => Offset(0),
-            RequestCode.GetMaxOffset => Offset(n + 1),
+            RequestCode.GetMinOffset => request.Offset(0),
+            RequestCode.GetMaxOffset => request.Offset(n + 1),
             _ => request.CreateResponse(ResponseCode.RequestCodeNotSupported),
         };
-
-        RemotingCommand Offset(long offset)
-        {
-            var response = request.CreateResponse(ResponseCode.Success);
-            response.ExtFields.Add("offset", offset);
-            return response;
-        }
     }
 
     private byte[]? BodyOf(string node, int code, int n) => code switch

@@ -51,11 +51,8 @@ public sealed class StubCluster : IAsyncDisposable
         // Clients probe a quiet connection with the template topic.
         if (request.ExtFields["topic"] != TopicNames.SystemDefault) asked?.Invoke();
         if (request.ExtFields["topic"] != topic) return request.CreateResponse(ResponseCode.TopicNotExist, "No topic route info");
-        return request.CreateResponse(0, body: new TopicRouteData
-        {
-            QueueDatas = [new() { BrokerName = "broker-a", ReadQueueNums = 4, WriteQueueNums = 4, Perm = 6 }],
-            BrokerDatas = [new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = "127.0.0.1:10911" } }],
-        }.Encode(quoteKeys: false));
+        var route = StubAnswers.Route(queues: 4, ("broker-a", new() { [0] = "127.0.0.1:10911" }));
+        return request.CreateResponse(0, body: route.Encode(quoteKeys: false));
     }
     ));
 

@@ -49,20 +49,16 @@ public sealed class PopChaosTests
     [InlineData(Intake.Handlers, Bug.BooksDuplicates, RocketMQFaults.TwoInstances, "instance ")]
     [InlineData(Intake.InOrder, Bug.BooksDuplicates, RocketMQFaults.Redelivery, "the acknowledgement of group books is lost")]
     [InlineData(Intake.Receiver, Bug.CompletesFirst, RocketMQFaults.InstanceStop, "the receiver of group books")]
+    [InlineData(Intake.Handlers, Bug.BooksDuplicates, RocketMQFaults.InstanceStop, "FAULT: ")]
+    [InlineData(Intake.Receiver, Bug.BooksDuplicates, RocketMQFaults.InstanceStop, "FAULT: ")]
+    [InlineData(Intake.Receiver, Bug.BooksDuplicates, RocketMQFaults.Redelivery, "FAULT: ")]
+    [InlineData(Intake.Receiver, Bug.ReliesOnOrder, RocketMQFaults.Reordering, "FAULT: ")]
     public async Task A_bug_is_caught_and_blamed_on_its_fault(Intake intake, Bug bug, RocketMQFaults fault, string history)
     {
         var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RunAsync(intake, bug, fault, seeds: 3));
 
         Assert.True(verdict.Faults == fault && verdict.Message.Contains(history, StringComparison.Ordinal), verdict.Message);
     }
-
-    [Theory]
-    [InlineData(Intake.Handlers, Bug.BooksDuplicates, RocketMQFaults.InstanceStop)]
-    [InlineData(Intake.Receiver, Bug.BooksDuplicates, RocketMQFaults.InstanceStop)]
-    [InlineData(Intake.Receiver, Bug.BooksDuplicates, RocketMQFaults.Redelivery)]
-    [InlineData(Intake.Receiver, Bug.ReliesOnOrder, RocketMQFaults.Reordering)]
-    public Task Further_bugs_are_caught(Intake intake, Bug bug, RocketMQFaults fault) =>
-        A_bug_is_caught_and_blamed_on_its_fault(intake, bug, fault, "FAULT: ");
 
     /// <summary>In order, a failed message stays in the consumer's hand, and no handler runs during its pause.</summary>
     [Fact]

@@ -42,12 +42,9 @@ internal static class Clients
 
     public static ValueTask<RocketMQConsumer> ConsumeAsync(
         RocketMQTestServer server, string topic, string group, Action<RocketMQReceivedMessage> take) =>
-        RocketMQConsumer.StartAsync(
-            Consumer(server, topic, group),
-            (message, _) =>
-            {
-                take(message);
-                return ValueTask.FromResult(ConsumeResult.Success);
-            },
-            Ct);
+        AnswerAsync(Consumer(server, topic, group), message =>
+        {
+            take(message);
+            return ConsumeResult.Success;
+        });
 }

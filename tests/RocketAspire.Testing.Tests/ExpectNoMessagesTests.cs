@@ -2,16 +2,15 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Testing.Tests;
 
-public sealed class ExpectNoMessagesTests
+public sealed class ExpectNoMessagesTests : OnTestServer
 {
     [Fact]
     public async Task An_unchanged_topic_is_read_only_at_the_start_and_at_the_end()
     {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await server.SendAsync(RocketMQMessage.Of("orders", "lamp"), Ct);
+        await Server.SendAsync(RocketMQMessage.Of("orders", "lamp"), Ct);
         var reads = 0;
 
-        await server.ExpectNoMessagesAsync("orders", TimeSpan.FromMilliseconds(500), CountRead, Ct);
+        await Server.ExpectNoMessagesAsync("orders", TimeSpan.FromMilliseconds(500), CountRead, Ct);
 
         Assert.InRange(reads, 1, 2);
 
@@ -25,13 +24,12 @@ public sealed class ExpectNoMessagesTests
     [Fact]
     public async Task A_matching_message_after_the_first_read_fails_the_wait_before_its_end()
     {
-        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        await server.SendAsync(RocketMQMessage.Of("orders", "lamp"), Ct);
+        await Server.SendAsync(RocketMQMessage.Of("orders", "lamp"), Ct);
         var firstRead = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var wait = server.ExpectNoMessagesAsync("orders", TimeSpan.FromHours(1), IsTea, Ct);
+        var wait = Server.ExpectNoMessagesAsync("orders", TimeSpan.FromHours(1), IsTea, Ct);
         await firstRead.Task.WaitAsync(TimeSpan.FromMinutes(1), Ct);
 
-        await server.SendAsync(RocketMQMessage.Of("orders", "tea"), Ct);
+        await Server.SendAsync(RocketMQMessage.Of("orders", "tea"), Ct);
 
         var failure = await Assert.ThrowsAsync<RocketMQTestServerException>(() => wait.WaitAsync(TimeSpan.FromMinutes(1), Ct));
         Assert.Contains("tea", failure.Message, StringComparison.Ordinal);

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using RocketAspire.Client;
 using RocketAspire.Testing.Chaos;
 
 namespace RocketAspire.Testing.Tests;
@@ -151,28 +148,16 @@ public sealed class VerdictTests
         return received;
     }
 
-    private static IHost CreateHost(string connectionString, ConcurrentQueue<string> received)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddInMemoryCollection(
-            [new("ConnectionStrings:workers", $"NameServers={connectionString};Group=workers;Subscriptions=orders")]);
-        builder.Services.AddSingleton(received);
-        builder.AddRocketMQConsumer<Handler>("workers");
-        return builder.Build();
-    }
+    private static IHost CreateHost(string connectionString, ConcurrentQueue<string> received) =>
+        SmallService.Worker(connectionString, "workers", (_, message) =>
+        {
+            received.Enqueue(Clients.Text(message));
+            return Task.CompletedTask;
+        }).Build();
 
     private sealed class Opaque;
 
     private record ShopEvent(int Id);
 
     private sealed record Charged(int Id, int Cents) : ShopEvent(Id);
-
-    private sealed class Handler(ConcurrentQueue<string> received) : IRocketMQMessageHandler
-    {
-        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
-        {
-            received.Enqueue(Clients.Text(message));
-            return new(ConsumeResult.Success);
-        }
-    }
 }

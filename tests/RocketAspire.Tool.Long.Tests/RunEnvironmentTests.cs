@@ -24,10 +24,8 @@ public sealed class RunEnvironmentTests : TemporaryFolderCase
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such limit");
 
-        var (code, output) = await Programs.RunAsync(
-            Folder.Path, null, "sh", ["-c", "ulimit -n 1000 && exec \"$@\"", "sh", "dotnet", .. Run, "true"]);
-
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(
+            Folder.Path, null, "sh", ["-c", "ulimit -n 1000 && exec \"$@\"", "sh", "dotnet", .. Run, "true"]).SucceededAsync();
         Assert.Contains("the limit of open files is 1000", output, StringComparison.Ordinal);
     }
 }

@@ -70,10 +70,8 @@ public sealed class RunTests : TemporaryFolderCase
     public async Task A_script_gets_its_arguments_unchanged()
     {
         string[] words = ["a|b&c", "two words"];
-        var script = Folder[OperatingSystem.IsWindows() ? "show.cmd" : "show"];
-        await File.WriteAllTextAsync(
-            script, OperatingSystem.IsWindows() ? "@echo %1\r\n@echo %2\r\n" : "#!/bin/sh\nprintf '%s\\n' \"$@\"\n", Ct);
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        if (OperatingSystem.IsWindows()) Folder.Write("show.cmd", "@echo %1\r\n@echo %2\r\n");
+        else Folder.WriteProgram("show", "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
 
         using var run = Start(["--", Folder["show"], .. words]);
 

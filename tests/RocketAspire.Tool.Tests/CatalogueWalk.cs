@@ -118,11 +118,7 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
         host => host with { IsInputRedirected = true, OpenStreams = () => (new MemoryStream("{\"body\":\"x\"}"u8.ToArray()), Stream.Null) },
         [.. line.Split(' ').Select(word => _words.GetValueOrDefault(word, word)), "-n", nameServers]);
 
-    private async Task DoneAsync(string line)
-    {
-        var run = await RunAsync(line);
-        Assert.True(run.ExitCode == 0, $"{line}: {run.Errors}");
-    }
+    private async Task DoneAsync(string line) => (await RunAsync(line)).Succeeded(line);
 
     /// <summary>Reads the masters and the name server with the admin client alone.</summary>
     private async Task<string> StateAsync()

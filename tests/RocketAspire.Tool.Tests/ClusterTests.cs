@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests;
@@ -62,19 +61,9 @@ public sealed class ClusterTests(SharedCluster cluster)
     [InlineData(2)]
     public async Task Accounts_work_with_both_access_controls(int version)
     {
-        await using var secured = await RocketMQTestServer.StartAsync(
-            new() { AclVersion = version, Accounts = [new("parcel-service", "parcel-secret")] }, Ct);
-        if (version == 2)
-        {
-            await secured.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super),
-                Ct);
-        }
-        else
-        {
-            await secured.Admin.Acl.CreateOrUpdateAccountAsync(
-                new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true }, Ct);
-        }
-        string[] root = ["--access-key", "root-account", "--secret-key", "root-secret"];
+        await using var secured = await GuardedServer.StartAsync(
+            new() { AclVersion = version, Accounts = [new("parcel-service", "parcel-secret")] });
+        var root = GuardedServer.AsRoot;
         await ToolRun.DoneAsync(secured, ["account", "create", "shop-service", "--secret", "its-secret", .. root]);
         if (version == 2)
         {

@@ -35,10 +35,5 @@ public abstract class ContextCase : IAsyncLifetime
     private protected Task<ToolRun> RunAsync(string line) =>
         ToolRun.OfAsync(host => host with { SettingsFolder = Settings.Path }, line.Split(' '));
 
-    private protected async Task<ToolRun> DoneAsync(string line)
-    {
-        var run = await RunAsync(line);
-        Assert.True(run.ExitCode == 0, $"{line} ended with {run.ExitCode}: {run.Errors}");
-        return run;
-    }
+    private protected async Task<ToolRun> DoneAsync(string line) => (await RunAsync(line)).Succeeded(line);
 }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using NJsonSchema;
-using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -59,6 +58,15 @@ public sealed class DeclarationTests : TemporaryFolderCase
         var drift = await ToolRun.OfAsync(server, "diff", file);
         Assert.Equal(1, drift.ExitCode);
         Assert.Matches(@"change +group +parcels +maxRetries +1 +5 +broker-b", drift.Output);
+    }
+
+    [Fact]
+    public async Task An_export_tells_of_more_queues_than_a_file_allows()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await ToolRun.DoneAsync(server, "topic", "create", "Wide", "--queues", "2000");
+
+        Assert.Contains("topic Wide has 2000 queues", (await ToolRun.DoneAsync(server, "export")).Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -146,10 +154,7 @@ public sealed class DeclarationTests : TemporaryFolderCase
     public async Task Permissions_follow_the_file_and_secrets_stay_out_of_it(int version)
     {
         await using var server =
-            await RocketMQTestServer.StartAsync(new() { AclVersion = version, Accounts = [new("first-one", "first-secret")] }, Ct);
-        await (version == 2 ? server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct)
-            : server.Admin.Acl.CreateOrUpdateAccountAsync(new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true },
-            Ct));
+            await GuardedServer.StartAsync(new() { AclVersion = version, Accounts = [new("first-one", "first-secret")] });
         string? secret = null;
         var both = Write(
             "accounts: [{name: first-one},"
@@ -186,7 +191,7 @@ public sealed class DeclarationTests : TemporaryFolderCase
 
         Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
             host => host with { Variable = name => name == "ROCKETMQ_SECRET_OF_SHOP_SERVICE" ? secret : null },
-            [.. args, "-n", server.ConnectionString, "--access-key", "root-account", "--secret-key", "root-secret"]);
+            [.. args, "-n", server.ConnectionString, .. GuardedServer.AsRoot]);
     }
 
     [Theory]
@@ -195,8 +200,7 @@ public sealed class DeclarationTests : TemporaryFolderCase
     public async Task Pruning_leaves_a_hand_made_account_alone_only_with_a_file_that_the_first_release_published(string release, bool keeps)
     {
         await using var server =
-            await RocketMQTestServer.StartAsync(new() { AclVersion = 2, Accounts = [new("by-hand", "hand-secret")] }, Ct);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+            await GuardedServer.StartAsync(new() { AclVersion = 2, Accounts = [new("by-hand", "hand-secret")] });
         var file = Path.Combine(Checkout.Root, "tests", "RocketAspire.EarlierReleases.Tests", "TopicsFiles", release, "published.yml");
         Assert.Contains("resource", (await RunAsync("export", "--prefix", "by-hand")).Output, StringComparison.Ordinal);
 
@@ -207,7 +211,7 @@ public sealed class DeclarationTests : TemporaryFolderCase
         Assert.Equal(keeps, (await RunAsync("export", "--prefix", "by-hand")).Output.Contains("resource", StringComparison.Ordinal));
 
         Task<ToolRun> RunAsync(params string[] args) =>
-            ToolRun.OfAsync([.. args, "-n", server.ConnectionString, "--access-key", "root-account", "--secret-key", "root-secret"]);
+            ToolRun.OfAsync([.. args, "-n", server.ConnectionString, .. GuardedServer.AsRoot]);
     }
 
     [Fact]
@@ -237,10 +241,5 @@ public sealed class DeclarationTests : TemporaryFolderCase
     private static string AsJson(string yaml) => JsonSerializer.Serialize(
         new DeserializerBuilder().WithAttemptingUnquotedStringTypeDeserialization().Build().Deserialize<Dictionary<string, object>>(yaml));
 
-    private string Write(string text)
-    {
-        var path = Folder[$"{Guid.NewGuid():N}.yml"];
-        File.WriteAllText(path, text);
-        return path;
-    }
+    private string Write(string text) => Folder.Write($"{Guid.NewGuid():N}.yml", text);
 }

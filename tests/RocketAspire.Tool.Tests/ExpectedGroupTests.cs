@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -80,9 +79,8 @@ public sealed class ExpectedGroupTests : ContextCase
     [InlineData("account revoke leaked-one Topic:Granted")]
     public async Task Closing_an_account_succeeds_only_when_it_has_reached_a_stopped_slave_too(string line)
     {
-        await using var guarded = await RocketMQTestServer.StartAsync(
-            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("service", "service-secret")] }, Ct);
-        await guarded.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await using var guarded = await GuardedServer.StartAsync(
+            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("service", "service-secret")] });
         await DoneAsync("context add shop --access-key root-account --secret-key root-secret -n " + guarded.ConnectionString);
         await DoneAsync("account create leaked-one --secret leaked-secret");
         await DoneAsync("account allow leaked-one Topic:Granted");

@@ -27,7 +27,7 @@ public sealed class LiteTopicTests : TemporaryFolderCase
         await using var server = await RocketMQTestServer.StartAsync(
             new() { BehaveLike = "5.5", BrokerSettings = new Dictionary<string, string> { [key] = "false" } }, Ct);
         await server.CreateTopicAsync("Orders", cancellationToken: Ct);
-        var file = await FileAsync();
+        var file = Folder.Write("topics.yml", Declarations);
         string[][] commands =
         [
             ["apply", file], ["diff", file], ["topic", "create", "Chats", "--kind", "lite"],
@@ -62,11 +62,5 @@ public sealed class LiteTopicTests : TemporaryFolderCase
         await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = "5.5", DLedgerNodes = 3 }, Ct);
 
         (await ToolRun.OfAsync(server, "topic", "create", "Chats", "--kind", "lite")).Failed(1, "with DLedger");
-    }
-
-    private async Task<string> FileAsync()
-    {
-        await File.WriteAllTextAsync(Folder["topics.yml"], Declarations, Ct);
-        return Folder["topics.yml"];
     }
 }

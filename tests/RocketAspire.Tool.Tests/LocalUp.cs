@@ -35,12 +35,7 @@ internal sealed class LocalUp : IAsyncDisposable
     }
 
     /// <summary>Runs a command on the cluster, and demands that it succeeds.</summary>
-    public async Task<ToolRun> DoneAsync(params string[] args)
-    {
-        var run = await OfAsync(args);
-        Assert.True(run.ExitCode == 0, run.Errors);
-        return run;
-    }
+    public async Task<ToolRun> DoneAsync(params string[] args) => (await OfAsync(args)).Succeeded(args);
 
     public Task<ToolRun> OfAsync(params string[] args) => ToolRun.OfAsync([.. args, "-n", NameServers]);
 

@@ -77,12 +77,8 @@ public sealed class MessageTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "message", "send", "Followed", "before");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         var output = new LineWatch();
-        var tail = ToolRun.OfAsync(host => host with
-        {
-            Output = output,
-            Stop = stop.Token,
-            Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString : null,
-        }, "message", "tail", "Followed", "--since", "1h", "-o", "json");
+        var tail = ToolRun.OfAsync(Server, host => host with { Output = output, Stop = stop.Token },
+            "message", "tail", "Followed", "--since", "1h", "-o", "json");
         await output.WaitForAsync("before", Ct);
         await ToolRun.DoneAsync(Server, "message", "send", "Followed", "after");
         await output.WaitForAsync("after", Ct);
@@ -293,11 +289,22 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task Behind_two_dashes_a_body_may_look_like_an_option()
+    {
+        await Server.CreateTopicAsync("Dashes", cancellationToken: Ct);
+        await ToolRun.DoneAsync(Server, "message", "send", "Dashes", "--", "--jsn");
+
+        var message = Assert.Single(await Server.GetMessagesAsync("Dashes", Ct));
+        Assert.Equal("--jsn"u8, message.Body.Span);
+    }
+
+    [Fact]
     public async Task Wrong_input_is_refused_in_one_line()
     {
         await Server.CreateTopicAsync("Checked", cancellationToken: Ct);
         (await ToolRun.OfAsync(Server, "message", "send", "Chekced", "x")).Failed(4, "did you mean Checked?");
         (await ToolRun.OfAsync(Server, "message", "send", "Checked")).Failed(2, "body");
+        (await ToolRun.OfAsync(Server, "message", "send", "Checked", "--jsn")).Failed(2, "knows no '--jsn'");
         (await ToolRun.OfAsync(Server, "message", "send", "Checked", "x", "--property", "a")).Failed(2, "--property", "name=value");
         (await ToolRun.OfAsync(Server, "message", "send", "Checked", "x", "--delay", "soon")).Failed(2, "--delay", "30s");
         (await ToolRun.OfAsync(Server, "message", "find", "Checked", "--from", "yesterday")).Failed(2, "--from", "2026-01-31T12:00");

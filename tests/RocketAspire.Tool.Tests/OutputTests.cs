@@ -22,11 +22,8 @@ public sealed class OutputTests(SharedCluster cluster)
     [Fact]
     public async Task A_terminal_gets_a_table_and_a_sentence_when_there_is_nothing()
     {
-        var run = await ToolRun.OfAsync(host => host with
-        {
-            IsTerminal = true,
-            Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString : null,
-        }, "topic", "list", "--filter", "nothing-has-this-name");
+        var run = await ToolRun.OfAsync(
+            Server, static host => host with { IsTerminal = true }, "topic", "list", "--filter", "nothing-has-this-name");
         Assert.Contains("there is no topic", run.Output, StringComparison.Ordinal);
         Assert.Equal("", (await ToolRun.DoneAsync(Server, "topic", "list", "--filter", "nothing-has-this-name")).Output);
         Assert.Equal(0, (await ToolRun.DoneAsync(Server, "topic", "list", "--filter", "nothing-has-this-name", "-o", "json"))
@@ -38,12 +35,7 @@ public sealed class OutputTests(SharedCluster cluster)
     [InlineData(60)]
     public async Task Names_stay_whole_in_a_narrow_terminal(int width)
     {
-        var run = await ToolRun.OfAsync(host => host with
-        {
-            IsTerminal = true,
-            Width = width,
-            Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString : null,
-        }, "broker", "list");
+        var run = await ToolRun.OfAsync(Server, host => host with { IsTerminal = true, Width = width }, "broker", "list");
         // Colours, which depend on the terminal, take no room.
         var shown = Regex.Replace(run.Output, "\\x1b\\[[0-9;]*m", "");
         Assert.Contains(Server.Broker.Address, shown, StringComparison.Ordinal);

@@ -1,12 +1,12 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>docs/tool.md and its Chinese twin name each command of ours, and what stands for each one of mqadmin.</summary>
 public sealed partial class PageTests
 {
-    private static readonly string Docs = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", "..", "docs"));
+    private static readonly string Docs = Path.Combine(Checkout.Root, "docs");
 
     // The commands that MQAdminStartup of RocketMQ 5.5.0 registers.
     private static readonly string[] OfMqadmin = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "mqadmin-5.5.txt"));
@@ -54,6 +54,4 @@ public sealed partial class PageTests
 
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Code();
-
-    private static string Here([CallerFilePath] string path = "") => path;
 }

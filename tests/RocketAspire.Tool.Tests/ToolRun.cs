@@ -13,15 +13,13 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
     public JsonElement Json => JsonDocument.Parse(Output).RootElement;
 
     /// <summary>Runs a command on the cluster, and demands that it succeeds.</summary>
-    public static async Task<ToolRun> DoneAsync(RocketMQTestServer server, params string[] args)
-    {
-        var run = await OfAsync(server, args);
-        Assert.True(run.ExitCode == 0, $"rocketmq {string.Join(' ', args)} ended with {run.ExitCode}: {run.Errors}");
-        return run;
-    }
+    public static async Task<ToolRun> DoneAsync(RocketMQTestServer server, params string[] args) =>
+        (await OfAsync(server, args)).Succeeded(args);
 
-    public static Task<ToolRun> OfAsync(RocketMQTestServer server, params string[] args) =>
-        OfAsync(host => host with { Variable = name => name == "NAMESRV_ADDR" ? server.ConnectionString : null }, args);
+    public static Task<ToolRun> OfAsync(RocketMQTestServer server, params string[] args) => OfAsync(server, static host => host, args);
+
+    public static Task<ToolRun> OfAsync(RocketMQTestServer server, Func<ToolHost, ToolHost> change, params string[] args) =>
+        OfAsync(host => change(host with { Variable = name => name == "NAMESRV_ADDR" ? server.ConnectionString : null }), args);
 
     /// <summary>Runs a command with these bytes on standard input. What it writes as bytes becomes its output.</summary>
     public static async Task<ToolRun> PipedAsync(RocketMQTestServer server, byte[] input, params string[] args)
@@ -51,6 +49,13 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
         // A command that takes over two seconds also reports its progress.
         var withoutProgress = Regex.Replace(errors.ToString(), @"^[a-z ]+ \d+ .+, \d+ a second\r?\n", "", RegexOptions.Multiline);
         return new ToolRun(code, output.ToString(), withoutProgress);
+    }
+
+    /// <param name="args">The command, for the message of a failure.</param>
+    public ToolRun Succeeded(params string[] args)
+    {
+        Assert.True(ExitCode == 0, $"rocketmq {string.Join(' ', args)} ended with {ExitCode}: {Errors}{Output}");
+        return this;
     }
 
     /// <summary>A failure is one line with the cause and the next step.</summary>

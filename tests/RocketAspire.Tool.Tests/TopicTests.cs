@@ -150,6 +150,7 @@ public sealed class TopicTests(SharedCluster cluster)
         (await ToolRun.OfAsync(Server, "topic", "lst")).Failed(2, "did you mean list?");
         (await ToolRun.OfAsync(Server, "topic", "show")).Failed(2, "topic show --help");
         (await ToolRun.OfAsync(Server, "topic", "show", "Orders", "--al")).Failed(2, "'--al'");
+        (await ToolRun.OfAsync(Server, "topic", "create", "--dryrun")).Failed(2, "knows no '--dryrun'; did you mean --dry-run?");
     }
 
     private async Task<IEnumerable<string>> QueuesAsync(string topic) =>

@@ -172,10 +172,8 @@ public sealed class TrueAnswerTests(SharedCluster cluster) : TemporaryFolderCase
     [InlineData("4.9")]
     public async Task A_change_of_an_account_keeps_what_it_does_not_name(string? release)
     {
-        await using var server = await RocketMQTestServer.StartAsync(
-            new() { AclVersion = 1, BehaveLike = release, Accounts = [new("first-one", "first-secret")] }, Ct);
-        await server.Admin.Acl.CreateOrUpdateAccountAsync(new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true },
-            Ct);
+        await using var server = await GuardedServer.StartAsync(
+            new() { AclVersion = 1, BehaveLike = release, Accounts = [new("first-one", "first-secret")] });
         Assert.Equal("", (await RunAsync("create shop-service --secret shop-secret --topic A=PUB --topic B=SUB")).Errors);
         (await RunAsync("create shop-service --secret another-secret")).Failed(1, "exists");
         (await RunAsync("delete shop-servise --dry-run")).Failed(4, "there is no account");
@@ -192,15 +190,14 @@ public sealed class TrueAnswerTests(SharedCluster cluster) : TemporaryFolderCase
         }
 
         Task<ToolRun> RunAsync(string line) =>
-            ToolRun.OfAsync(server, ["account", .. line.Split(' '), "--access-key", "root-account", "--secret-key", "root-secret"]);
+            ToolRun.OfAsync(server, ["account", .. line.Split(' '), .. GuardedServer.AsRoot]);
     }
 
     [Fact]
     public async Task An_account_that_a_node_has_missed_is_shown_and_completed()
     {
-        await using var server = await RocketMQTestServer.StartAsync(
-            new() { Masters = 2, AclVersion = 2, Accounts = [new("first-one", "first-secret")] }, Ct);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await using var server = await GuardedServer.StartAsync(
+            new() { Masters = 2, AclVersion = 2, Accounts = [new("first-one", "first-secret")] });
         await server.Brokers[0].StopAsync();
         await server.Admin.Users.CreateAsync(new("late", "late-secret", UserInfo.Normal), Ct);
         await server.Brokers[0].StartAsync(Ct);
@@ -216,7 +213,7 @@ public sealed class TrueAnswerTests(SharedCluster cluster) : TemporaryFolderCase
         Assert.Contains("replaces 'Deny All Topic:A'", (await RunAsync("allow late Topic:A --dry-run")).Errors, StringComparison.Ordinal);
 
         Task<ToolRun> RunAsync(string line) =>
-            ToolRun.OfAsync(server, ["account", .. line.Split(' '), "--access-key", "root-account", "--secret-key", "root-secret"]);
+            ToolRun.OfAsync(server, ["account", .. line.Split(' '), .. GuardedServer.AsRoot]);
     }
 
     [Fact]
@@ -228,13 +225,7 @@ public sealed class TrueAnswerTests(SharedCluster cluster) : TemporaryFolderCase
         Assert.Contains("wins over the current context staging", created.Errors, StringComparison.Ordinal);
         Assert.Equal(Server.ConnectionString, created.Json.GetProperty("cluster").GetString());
 
-        Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
-            host => host with
-            {
-                SettingsFolder = Folder.Path,
-                Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString
-                : null
-            }, args);
+        Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(Server, host => host with { SettingsFolder = Folder.Path }, args);
     }
 
     [Fact]

@@ -109,12 +109,12 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
         foreach (var file in acl.Rules.Files)
         {
             all.Key(file.Path);
-            file.Version.Write(all);
+            all.Value(file.Version);
             if (file.Path == acl.DefaultFile) version = file.Version;
         }
 
         all.EndObject();
-        version.Write(own);
+        own.Value(version);
         var response = request.CreateResponse(ResponseCode.Success);
         response.ExtFields.Add("version", own.ToString());
         response.ExtFields.Add("allAclFileVersion", all.ToString());

@@ -73,13 +73,9 @@ internal sealed class AclV1Store : IAsyncDisposable
     /// <exception cref="AclV1Exception">It can't be; in Apache's words.</exception>
     public void Update(AclV1AccountConfig account)
     {
+        // Apache's text also has the secret, which would reach the caller's logs.
         if (!AclV1Account.KeysAreLongEnough(account))
-        {
-            throw new AclV1Exception(
-                $"The accessKey={account.AccessKey ?? "null"} and secretKey={account.SecretKey ?? "null"} cannot be null and length "
-                    + $"should longer than 6"
-            );
-        }
+            throw new AclV1Exception($"The accessKey={account.AccessKey} and secretKey cannot be null and length should longer than 6");
         if ((AclV1Permissions.Problem(account.TopicPerms) ?? AclV1Permissions.Problem(account.GroupPerms)) is { } problem)
             throw new AclV1Exception(problem);
         _ = AddressRule.Parse(account.WhiteRemoteAddress);

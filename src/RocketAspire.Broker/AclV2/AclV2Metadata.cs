@@ -59,10 +59,10 @@ internal sealed record AclV2Metadata(
     {
         var json = FastJsonWriter.StartBody();
         json.StartArray("acls");
-        foreach (var (user, policies) in Policies) policies.Info(user).Write(json);
+        foreach (var (user, policies) in Policies) json.Value(policies.Info(user));
         json.EndArray();
         json.StartArray("users");
-        foreach (var user in Users.Values) user.Info.Write(json);
+        foreach (var user in Users.Values) json.Value(user.Info);
         json.EndArray();
         return json.EndBody();
     }

@@ -13,23 +13,14 @@ namespace RocketAspire.Broker.AclV2;
 /// The users and policies of this broker, in memory and in its file. Each broker has its own, slaves too: tools change all of a cluster.
 /// </summary>
 /// <remarks>A change is on disk before it takes effect. It replaces one immutable object, so a request never sees half of it.</remarks>
-internal sealed class AclV2Store
+internal sealed class AclV2Store(StateFile file, AclV2Metadata current, ILogger logger)
 {
     // A folder of its own, since no other system user may read it. Apache's brokers keep RocksDB in config/users and config/acls.
     private const string Folder = "auth";
     private const string FileName = "users.json";
 
-    private readonly StateFile _file;
     private readonly SemaphoreSlim _changing = new(1, 1);
-    private readonly ILogger _logger;
-    private AclV2Metadata _current;
-
-    private AclV2Store(StateFile file, AclV2Metadata current, ILogger logger)
-    {
-        _file = file;
-        _current = current;
-        _logger = logger;
-    }
+    private AclV2Metadata _current = current;
 
     /// <summary>What is in force, and on disk.</summary>
     public AclV2Metadata Current => Volatile.Read(ref _current);
@@ -75,12 +66,12 @@ internal sealed class AclV2Store
         {
             var after = change(_current);
             if (after == _current) return;
-            await _file.WriteAsync(after.Encode()).ConfigureAwait(false);
+            await file.WriteAsync(after.Encode()).ConfigureAwait(false);
             Volatile.Write(ref _current, after);
         }
         catch (IOException e)
         {
-            AclV2Log.NotWritten(_logger, e.Message);
+            AclV2Log.NotWritten(logger, e.Message);
             throw;
         }
     }
@@ -104,7 +95,7 @@ internal sealed class AclV2Store
         {
             if (metadata.Users.ContainsKey(user.AccessKey)) continue;
             metadata = metadata.Create(new(user.AccessKey, user.SecretKey, IsSuper: true));
-            AclV2Log.Made(_logger, user.AccessKey);
+            AclV2Log.Made(logger, user.AccessKey);
         }
 
         return metadata;
@@ -112,18 +103,18 @@ internal sealed class AclV2Store
 
     private async Task<AclV2Metadata> MigrateAsync(AclV2Metadata metadata, AclOptions accounts, TimeProvider time)
     {
-        await using var old = AclV1Store.Open(accounts, time, _logger, guardsClients: false);
+        await using var old = AclV1Store.Open(accounts, time, logger, guardsClients: false);
         foreach (var account in old.Rules.Files.SelectMany(static file => file.Accounts).DistinctBy(static account => account.AccessKey))
         {
             if (metadata.Users.ContainsKey(account.AccessKey)) continue;
             try
             {
                 metadata = AclV2Migration.Take(metadata, account);
-                AclV2Log.Made(_logger, account.AccessKey);
+                AclV2Log.Made(logger, account.AccessKey);
             }
             catch (AclV2Exception e)
             {
-                AclV2Log.NotMigrated(_logger, account.AccessKey, e.Message);
+                AclV2Log.NotMigrated(logger, account.AccessKey, e.Message);
             }
         }
 

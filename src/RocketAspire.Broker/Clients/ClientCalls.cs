@@ -1,5 +1,7 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -16,6 +18,7 @@ namespace RocketAspire.Broker.Clients;
 internal sealed class ClientCalls(ConsumerGroupTable consumers, MessageStore store, BrokerAddress address)
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan OffsetsTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>GET_CONSUMER_RUNNING_INFO (307): forwards the request to a consumer and returns its report.</summary>
     public async ValueTask<RemotingCommand?> GetRunningInfoAsync(
@@ -40,6 +43,31 @@ internal sealed class ClientCalls(ConsumerGroupTable consumers, MessageStore sto
         var fields = (header with { BrokerName = address.BrokerName }).ToExtFields();
         return await PassOnAsync(request, fields, body, header.ConsumerGroup, header.ClientId, cancellationToken)
             .ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223): asks a group's consumers for their offsets (GET_CONSUMER_STATUS_FROM_CLIENT, 221).
+    /// Consumers that don't answer are left out.
+    /// </summary>
+    public async ValueTask<RemotingCommand?> GetOffsetsAsync(
+        RemotingConnection connection, RemotingCommand request, GetConsumerStatusRequestHeader header, CancellationToken cancellationToken)
+    {
+        var clients = consumers.Clients(header.Group);
+        if (clients.Count == 0)
+            return request.CreateResponse(ResponseCode.SystemError, $"No Any Consumer online in the consumer group: [{header.Group}]");
+        if (clients.Find(static client => client.Version < RocketMQVersion.V3_0_7) is { } old)
+            return request.CreateResponse(ResponseCode.SystemError, $"the client does not support this feature. version={old.Version}");
+
+        var asked = clients.FindAll(client => string.IsNullOrWhiteSpace(header.ClientAddr) || client.ClientId == header.ClientAddr);
+        var questions = asked.ConvertAll(client => AskOffsetsAsync(client, header, cancellationToken));
+        var answers = await Task.WhenAll(questions).ConfigureAwait(false);
+        var told = new List<KeyValuePair<string, IReadOnlyList<KeyValuePair<MessageQueue, long>>>>();
+        for (var i = 0; i < answers.Length; i++)
+        {
+            if (answers[i] is { } offsets) told.Add(new(asked[i].ClientId, offsets));
+        }
+
+        return request.CreateResponse(ResponseCode.Success, body: new ConsumerStatusBody(told, []).Encode(StandardJson.IsWanted(request)));
     }
 
     /// <summary>Returns the client's answer as the answer to the tool's request, or an error that says why there is none.</summary>
@@ -79,6 +107,30 @@ internal sealed class ClientCalls(ConsumerGroupTable consumers, MessageStore sto
         catch (RemotingSendException e)
         {
             return request.CreateResponse(ResponseCode.SystemError, $"invoke consumer <{group}> <{clientId}> Exception: {e.Message}");
+        }
+    }
+
+    private static async Task<IReadOnlyList<KeyValuePair<MessageQueue, long>>?> AskOffsetsAsync(
+        ClientInfo client,
+        GetConsumerStatusRequestHeader header,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var fields = (header with { ClientAddr = null }).ToExtFields();
+            var answer = await client
+                .Connection.InvokeAsync(
+                    RemotingCommand.CreateRequest(RequestCode.GetConsumerStatusFromClient, fields),
+                    OffsetsTimeout,
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+            return answer.Code == ResponseCode.Success && !answer.Body.IsEmpty ? ConsumerStatusBody.Decode(answer.Body.Span).Own : null;
+        }
+        catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException or FastJsonException)
+        {
+            return null;
         }
     }
 }

@@ -7,8 +7,6 @@ namespace RocketAspire.Broker.Clients;
 /// <summary>A client on one connection, as its last heartbeat describes it.</summary>
 internal sealed class ClientInfo(RemotingConnection connection, string clientId, LanguageCode language, int version, long seenAt)
 {
-    private long _seenAt = seenAt;
-
     public RemotingConnection Connection => connection;
 
     public string ClientId => clientId;
@@ -21,9 +19,9 @@ internal sealed class ClientInfo(RemotingConnection connection, string clientId,
     /// <summary>Timestamp of <see cref="TimeProvider.GetTimestamp"/>.</summary>
     public long SeenAt
     {
-        get => Volatile.Read(ref _seenAt);
-        set => Volatile.Write(ref _seenAt, value);
-    }
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = seenAt;
 
     /// <summary>What its last heartbeat said about its consumer group; null for a producer.</summary>
     public ConsumerData? LastHeartbeat { get; set; }

@@ -5,8 +5,9 @@ using RocketAspire.Broker.Tables;
 
 namespace RocketAspire.Broker.Groups;
 
-/// <summary>Checks and applies changes of consumer groups' settings, and makes them durable before the answer.</summary>
-internal sealed class GroupChanges(SubscriptionGroupTable groups, ITableCommit commit, LiveOptions liveOptions, EventMetrics events)
+/// <summary>Checks and applies changes and deletions of consumer groups, and makes them durable before the answer.</summary>
+internal sealed class GroupChanges(
+    SubscriptionGroupTable groups, ConsumerOffsetTable offsets, TableCommits commits, LiveOptions liveOptions, EventMetrics events)
 {
     /// <summary>Creates or changes all of them or none. Null when that is done, else why not.</summary>
     public async ValueTask<Refusal?> PutAsync(IReadOnlyList<SubscriptionGroupConfig> configs)
@@ -15,6 +16,22 @@ internal sealed class GroupChanges(SubscriptionGroupTable groups, ITableCommit c
         var refusal = await TryPutAsync(configs).ConfigureAwait(false);
         events.GroupsPut(refusal is null, Stopwatch.GetElapsedTime(began));
         return refusal;
+    }
+
+    /// <summary>Null when that is done, else why not.</summary>
+    public async ValueTask<Refusal?> DeleteAsync(IReadOnlyList<string> names, bool withProgress)
+    {
+        var isSlave = liveOptions.IsSlave;
+        if (isSlave && liveOptions.Current.Rules.SlaveAcceptsDeletions) return Refusal.DeletionLeftToMaster;
+        if (isSlave) return new(ResponseCode.SystemError, Refusal.SlaveRemark);
+        if (commits.Groups.Begin(out var ticket) is { } notHere) return notHere;
+        if (commits.ConsumerOffsets.Begin(out var offsetsTicket) is { } offsetsNotHere) return offsetsNotHere;
+        if (withProgress && !offsets.PrepareReset()) return new(ResponseCode.SystemBusy, "the broker still reads its log, try again");
+        foreach (var group in names) groups.Remove(group);
+        if (await commits.Groups.CommitAsync(ticket).ConfigureAwait(false) is { } failed) return failed;
+        if (!withProgress) return null;
+        foreach (var group in names) offsets.RemoveGroup(group);
+        return await commits.ConsumerOffsets.CommitAsync(offsetsTicket).ConfigureAwait(false);
     }
 
     private async ValueTask<Refusal?> TryPutAsync(IReadOnlyList<SubscriptionGroupConfig> configs)
@@ -31,9 +48,9 @@ internal sealed class GroupChanges(SubscriptionGroupTable groups, ITableCommit c
             if (groups.WhyNot(config) is { } wrong) return new(ResponseCode.SystemError, wrong);
         }
 
-        if (commit.Begin(out var ticket) is { } notHere) return notHere;
+        if (commits.Groups.Begin(out var ticket) is { } notHere) return notHere;
         if (groups.PutWithinLimit(configs) is { } full) return new(ResponseCode.SystemError, full);
-        return await commit.CommitAsync(ticket).ConfigureAwait(false);
+        return await commits.Groups.CommitAsync(ticket).ConfigureAwait(false);
     }
 
     private static SubscriptionGroupConfig WithoutFieldsOf5(SubscriptionGroupConfig config) => new()

@@ -11,8 +11,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Groups;
 
 /// <summary>The requests that create, read and delete consumer groups' settings.</summary>
-internal sealed class GroupRequests(
-    SubscriptionGroupTable groups, GroupChanges admin, GroupDeletion deletion, ReleaseRules rules, ILogger logger)
+internal sealed class GroupRequests(SubscriptionGroupTable groups, GroupChanges admin, ReleaseRules rules, ILogger logger)
 {
     public RemotingCommand Get(RemotingCommand request, GroupRequestHeader header)
     {
@@ -68,7 +67,7 @@ internal sealed class GroupRequests(
     private async Task<RemotingCommand> DeleteAllAsync(
         RemotingConnection connection, RemotingCommand request, IReadOnlyList<string> names, bool withOffsets)
     {
-        if (await deletion.DeleteAsync(names, withOffsets).ConfigureAwait(false) is { } refusal)
+        if (await admin.DeleteAsync(names, withOffsets).ConfigureAwait(false) is { } refusal)
             return request.CreateResponse(refusal.Code, refusal.Remark);
         foreach (var group in names) Log.GroupDeleted(logger, group, connection.RemoteAddress);
         return request.CreateResponse(ResponseCode.Success);

@@ -9,21 +9,20 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
     private readonly List<MessageRecord> _records = [];
     private readonly List<(string LiteTopic, string? Offset, int Count)> _counts = [];
     private readonly HashSet<string> _liteTopics = new(StringComparer.Ordinal);
-    private int _bytes;
 
     /// <summary>Unix milliseconds.</summary>
     public long PopTime => popTime;
 
     public int Count => _records.Count;
 
-    public int Bytes => _bytes;
+    public int Bytes { get; private set; }
 
     public IReadOnlyCollection<string> Names => _liteTopics;
 
     public bool IsFull => !HasRoomAfter(0, 0);
 
     public bool HasRoomAfter(int messages, int bytes) =>
-        Count + messages < maxMessages && (Count + messages == 0 || _bytes + bytes < maxBytes);
+        Count + messages < maxMessages && (Count + messages == 0 || Bytes + bytes < maxBytes);
 
     public bool Has(string liteTopic) => _liteTopics.Contains(liteTopic);
 
@@ -34,7 +33,7 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
         _liteTopics.Add(liteTopic);
         _records.Add(record);
         _counts.Add((liteTopic, MessageProperties.Get(record.Properties.Span, MessageProperties.InnerMultiQueueOffset), count));
-        _bytes += MessageRecordCodec.Measure(record);
+        Bytes += MessageRecordCodec.Measure(record);
     }
 
     public byte[] ToBody() => MessageRecordCodec.EncodeAll(_records);

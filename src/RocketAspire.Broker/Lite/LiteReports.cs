@@ -17,38 +17,36 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
     public byte[] OfBroker()
     {
         var parents = tables.Topics.Names.Select(lite.Follow).OfType<LiteParent>().ToList();
-        return Json(json =>
-        {
-            json.Property("cqTableSize", 0);
-            json.Property("currentLmqNum", parents.Sum(static parent => parent.Queues.Count));
-            json.Property("eventMapSize", lite.Held.Count);
-            json.StartObject("groupMeta");
-            foreach (var parent in parents) json.Property(parent.Topic, GroupsOf(parent.Topic));
-            json.EndObject();
-            json.Property("liteSubscriptionCount", lite.Subscriptions.Count);
-            json.Property("maxLmqNum", lite.Options.MaxLmqConsumeQueueNum);
-            json.Property("offsetTableSize", tables.ConsumerOffsets.Keys.Count());
-            json.Property("orderInfoCount", 0);
-            json.Property("storeType", "default");
-            json.StartObject("topicMeta");
-            foreach (var parent in parents) json.Property(parent.Topic, parent.Queues.Count);
-            json.EndObject();
-        });
+        var json = FastJsonWriter.StartBody();
+        json.Property("cqTableSize", 0);
+        json.Property("currentLmqNum", parents.Sum(static parent => parent.Queues.Count));
+        json.Property("eventMapSize", lite.Held.Count);
+        json.StartObject("groupMeta");
+        foreach (var parent in parents) json.Property(parent.Topic, GroupsOf(parent.Topic));
+        json.EndObject();
+        json.Property("liteSubscriptionCount", lite.Subscriptions.Count);
+        json.Property("maxLmqNum", lite.Options.MaxLmqConsumeQueueNum);
+        json.Property("offsetTableSize", tables.ConsumerOffsets.Keys.Count());
+        json.Property("orderInfoCount", 0);
+        json.Property("storeType", "default");
+        json.StartObject("topicMeta");
+        foreach (var parent in parents) json.Property(parent.Topic, parent.Queues.Count);
+        json.EndObject();
+        return json.EndBody();
     }
 
     public byte[]? OfParent(string topic)
     {
         if (lite.Follow(topic) is not { } parent) return null;
-        return Json(json =>
-        {
-            json.Property("groups", GroupsOf(topic));
-            json.Property("liteTopicCount", parent.Queues.Count);
-            json.Property("lmqNum", parent.Queues.Count);
-            json.Property("topic", topic);
-            json.Property("ttl", tables.Topics.Find(topic)?.Attributes?.GetValueOrDefault(TopicAttributes.LiteExpiration) is { } minutes
-                ? long.Parse(minutes, System.Globalization.CultureInfo.InvariantCulture)
-                : -1);
-        });
+        var json = FastJsonWriter.StartBody();
+        json.Property("groups", GroupsOf(topic));
+        json.Property("liteTopicCount", parent.Queues.Count);
+        json.Property("lmqNum", parent.Queues.Count);
+        json.Property("topic", topic);
+        json.Property("ttl", tables.Topics.Find(topic)?.Attributes?.GetValueOrDefault(TopicAttributes.LiteExpiration) is { } minutes
+            ? long.Parse(minutes, System.Globalization.CultureInfo.InvariantCulture)
+            : -1);
+        return json.EndBody();
     }
 
     public byte[]? OfLiteTopic(string topic, string liteTopic)
@@ -57,27 +55,26 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         var clients = lite.Subscriptions.Of(topic, liteTopic).ToList();
         var queue = parent.Queues.GetValueOrDefault(liteTopic);
         if (queue is null && clients.Count == 0) return null;
-        return Json(json =>
+        var json = FastJsonWriter.StartBody();
+        json.Property("liteTopic", liteTopic);
+        json.Property("parentTopic", topic);
+        json.Property("shardingToBroker", queue is not null);
+        json.StartArray("subscriber");
+        foreach (var client in clients)
         {
-            json.Property("liteTopic", liteTopic);
-            json.Property("parentTopic", topic);
-            json.Property("shardingToBroker", queue is not null);
-            json.StartArray("subscriber");
-            foreach (var client in clients)
-            {
-                json.StartObject();
-                json.Property("clientId", client.ClientId);
-                json.Property("group", client.Group);
-                json.EndObject();
-            }
-
-            json.EndArray();
-            json.StartObject("topicOffset");
-            json.Property("lastUpdateTimestamp", queue?.LastStoredAt ?? 0);
-            json.Property("maxOffset", queue?.End ?? 0);
-            json.Property("minOffset", queue?.First ?? 0);
+            json.StartObject();
+            json.Property("clientId", client.ClientId);
+            json.Property("group", client.Group);
             json.EndObject();
-        });
+        }
+
+        json.EndArray();
+        json.StartObject("topicOffset");
+        json.Property("lastUpdateTimestamp", queue?.LastStoredAt ?? 0);
+        json.Property("maxOffset", queue?.End ?? 0);
+        json.Property("minOffset", queue?.First ?? 0);
+        json.EndObject();
+        return json.EndBody();
     }
 
     public byte[] OfClient(GetLiteClientInfoRequestHeader asked)
@@ -86,17 +83,16 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         var names = client is { TakesAll: true } && lite.Follow(client.Topic) is { } parent
             ? [.. parent.Queues.Keys]
             : client?.LiteTopics.ToList();
-        return Json(json =>
-        {
-            json.Property("clientId", asked.ClientId);
-            json.Property("group", client?.Group ?? asked.Group);
-            json.Property("lastAccessTime", client?.SeenAt ?? 0);
-            json.Property("lastConsumeTime", client?.SeenAt ?? 0);
-            // Apache's count for a client without a subscription.
-            json.Property("liteTopicCount", names?.Count ?? -1);
-            json.Property("liteTopicSet", (names ?? []).Order(StringComparer.Ordinal).Take(asked.MaxCount));
-            json.Property("parentTopic", client?.Topic ?? asked.ParentTopic);
-        });
+        var json = FastJsonWriter.StartBody();
+        json.Property("clientId", asked.ClientId);
+        json.Property("group", client?.Group ?? asked.Group);
+        json.Property("lastAccessTime", client?.SeenAt ?? 0);
+        json.Property("lastConsumeTime", client?.SeenAt ?? 0);
+        // Apache's count for a client without a subscription.
+        json.Property("liteTopicCount", names?.Count ?? -1);
+        json.Property("liteTopicSet", (names ?? []).Order(StringComparer.Ordinal).Take(asked.MaxCount));
+        json.Property("parentTopic", client?.Topic ?? asked.ParentTopic);
+        return json.EndBody();
     }
 
     /// <param name="liteTopic">Null or empty: all.</param>
@@ -106,25 +102,24 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         if (GroupAttributes.LiteTopicOf(tables.Groups.Peek(group)) is not { } topic || lite.Follow(topic) is not { } parent) return null;
         var names = string.IsNullOrEmpty(liteTopic) ? [.. parent.Queues.Keys] : new[] { liteTopic };
         var lags = names.Select(name => LagOf(parent, name, group)).OfType<Lag>().ToList();
-        return Json(json =>
+        var json = FastJsonWriter.StartBody();
+        json.Property("earliestUnconsumedTimestamp", lags.Count == 0 ? -1 : lags.Min(static lag => lag.OldestAt));
+        json.Property("group", group);
+        Write(json, "lagCountTopK", lags.OrderByDescending(static lag => lag.Messages).Take(most));
+        Write(json, "lagTimestampTopK", lags.OrderBy(static lag => lag.OldestAt).Take(most));
+        json.Property("liteTopic", liteTopic);
+        if (names is [var only] && parent.Queues.GetValueOrDefault(only) is { } queue)
         {
-            json.Property("earliestUnconsumedTimestamp", lags.Count == 0 ? -1 : lags.Min(static lag => lag.OldestAt));
-            json.Property("group", group);
-            Write(json, "lagCountTopK", lags.OrderByDescending(static lag => lag.Messages).Take(most));
-            Write(json, "lagTimestampTopK", lags.OrderBy(static lag => lag.OldestAt).Take(most));
-            json.Property("liteTopic", liteTopic);
-            if (names is [var only] && parent.Queues.GetValueOrDefault(only) is { } queue)
-            {
-                json.StartObject("liteTopicOffsetWrapper");
-                json.Property("brokerOffset", queue.End);
-                json.Property("consumerOffset", tables.ConsumerOffsets.Query(group, LiteTopics.Queue(topic, only), 0));
-                json.Property("lastTimestamp", queue.LastStoredAt);
-                json.EndObject();
-            }
+            json.StartObject("liteTopicOffsetWrapper");
+            json.Property("brokerOffset", queue.End);
+            json.Property("consumerOffset", tables.ConsumerOffsets.Query(group, LiteTopics.Queue(topic, only), 0));
+            json.Property("lastTimestamp", queue.LastStoredAt);
+            json.EndObject();
+        }
 
-            json.Property("parentTopic", topic);
-            json.Property("totalLagCount", lags.Sum(static lag => lag.Messages));
-        });
+        json.Property("parentTopic", topic);
+        json.Property("totalLagCount", lags.Sum(static lag => lag.Messages));
+        return json.EndBody();
     }
 
     private static void Write(FastJsonWriter json, string name, IEnumerable<Lag> lags)
@@ -154,11 +149,4 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
 
     private IEnumerable<string> GroupsOf(string topic) =>
         tables.Groups.Names.Where(group => GroupAttributes.LiteTopicOf(tables.Groups.Peek(group)) == topic).Order(StringComparer.Ordinal);
-
-    private static byte[] Json(Action<FastJsonWriter> write)
-    {
-        var json = FastJsonWriter.StartBody();
-        write(json);
-        return json.EndBody();
-    }
 }

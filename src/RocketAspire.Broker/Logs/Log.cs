@@ -140,7 +140,7 @@ internal static partial class Log
     public static partial void CopyUsed(ILogger logger, string source, string damage);
 
     [LoggerMessage(
-        68, LogLevel.Error, "config/{File} and its copy are damaged. Lost is the progress of {Lost}; messages may come again. {Damage}")]
+        71, LogLevel.Error, "config/{File} and its copy are damaged. Lost is the progress of {Lost}; messages may come again. {Damage}")]
     public static partial void ProgressLost(ILogger logger, string file, string lost, string damage);
 
     [LoggerMessage(
@@ -151,7 +151,7 @@ internal static partial class Log
     public static partial void RetryRefused(ILogger logger, long offset, string topic, int queueId, string group, string reason);
 
     [LoggerMessage(
-        77, LogLevel.Warning,
+        80, LogLevel.Warning,
         "A record of pops is damaged: group {Group} gets the messages of {Topic}/{QueueId} again from offset {Offset}")]
     public static partial void PopsRepeated(ILogger logger, string group, string topic, int queueId, long offset);
 

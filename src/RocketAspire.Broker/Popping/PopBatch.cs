@@ -12,7 +12,6 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
     private readonly StringBuilder _startOffsets = new();
     private readonly StringBuilder _msgOffsets = new();
     private readonly StringBuilder _orderCounts = new();
-    private int _bytes;
 
     /// <summary>Unix milliseconds.</summary>
     public long PopTime { get; private set; } = popTime;
@@ -21,16 +20,16 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
 
     public int Count { get; private set; }
 
-    public int Bytes => _bytes;
+    public int Bytes { get; private set; }
 
     /// <summary>The part of them that came from a retry topic.</summary>
     public (int Messages, int Bytes) Retried { get; private set; }
 
     public int RoomForMessages => maxMessages - Count;
 
-    public int RoomForBytes => limitsTotal ? Math.Max(1, maxBytes - _bytes) : maxBytes;
+    public int RoomForBytes => limitsTotal ? Math.Max(1, maxBytes - Bytes) : maxBytes;
 
-    public bool IsFull => Count >= maxMessages || (limitsTotal && Count > 0 && _bytes >= maxBytes);
+    public bool IsFull => Count >= maxMessages || (limitsTotal && Count > 0 && Bytes >= maxBytes);
 
     /// <summary>Messages left in the queues that were looked at.</summary>
     public long Rest { get; set; }
@@ -63,7 +62,7 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
         PopInfo.AddStartOffset(_startOffsets, topic, queueId, startOffset);
         PopInfo.AddMsgOffsets(_msgOffsets, topic, queueId, offsets);
         _bodies.Add(body);
-        _bytes += body.Length;
+        Bytes += body.Length;
         Count += offsets.Length;
         if (Protocol.Messages.PopTopics.IsRetry(topic)) Retried = (Retried.Messages + offsets.Length, Retried.Bytes + body.Length);
     }
@@ -71,7 +70,7 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
     public ReadOnlyMemory<byte> ToBody()
     {
         if (_bodies.Count <= 1) return _bodies.Count == 0 ? default : _bodies[0];
-        var body = new byte[_bytes];
+        var body = new byte[Bytes];
         var at = 0;
         foreach (var part in _bodies)
         {

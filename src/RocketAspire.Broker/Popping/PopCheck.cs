@@ -39,10 +39,10 @@ internal sealed class PopCheck(
         var options = liveOptions.Current;
         if ((options.BrokerPermission & PermName.Read) == 0)
             return new(ResponseCode.NoPermission, $"the broker[{options.BrokerIP1}] {what} is forbidden");
-        if (topics.Find(topicName) is not { } found) return NoTopic(topicName);
+        if (topics.Find(topicName) is not { } found) return Refusal.NoTopic(topicName);
         if ((found.Perm & PermName.Read) == 0)
             return new(ResponseCode.NoPermission, $"the topic[{topicName}] peeking message is forbidden");
-        if (queueId >= found.ReadQueueNums) return new(options.Rules.InvalidReadCode, IllegalQueue(connection, found, queueId));
+        if (queueId >= found.ReadQueueNums) return Refusal.IllegalQueue(options.Rules.InvalidReadCode, connection, found, queueId);
         if (groups.FindWithinLimit(group, out var full) is not { } config)
             return full ?? new(ResponseCode.SubscriptionGroupNotExist, $"subscription group [{group}] does not exist, {FaqHint.Text}");
         if (!config.ConsumeEnable) return new(ResponseCode.NoPermission, $"subscription group no permission, {group}");
@@ -53,16 +53,9 @@ internal sealed class PopCheck(
     /// <summary>Checks that the queue of a popped message exists, for an acknowledgement or a change of its invisible time.</summary>
     public Refusal? CheckReturn(RemotingConnection connection, string topicName, int queueId)
     {
-        if (topics.Find(topicName) is not { } found) return NoTopic(topicName);
+        if (topics.Find(topicName) is not { } found) return Refusal.NoTopic(topicName);
         if (queueId < 0 || queueId >= found.ReadQueueNums)
-            return new(ResponseCode.MessageIllegal, IllegalQueue(connection, found, queueId));
+            return Refusal.IllegalQueue(ResponseCode.MessageIllegal, connection, found, queueId);
         return readiness.WhyNotReady();
     }
-
-    public static Refusal NoTopic(string topic) =>
-        new(ResponseCode.TopicNotExist, $"topic[{topic}] not exist, apply first please! {FaqHint.Text}");
-
-    public static string IllegalQueue(RemotingConnection connection, TopicConfig topic, int queueId) =>
-        $"queueId[{queueId}] is illegal, topic:[{topic.TopicName}] topicConfig.readQueueNums:[{topic.ReadQueueNums}] "
-            + $"consumer:[/{connection.RemoteAddress}]";
 }

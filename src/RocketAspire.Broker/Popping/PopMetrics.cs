@@ -13,7 +13,7 @@ namespace RocketAspire.Broker.Popping;
 /// messages are acknowledged or come again, so that both brokers' difference between in and out is what is still open.
 /// Source: PopMetricsManager of https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3
 /// </remarks>
-internal sealed class PopMetrics : IDisposable
+internal sealed class PopMetrics(BrokerAddress address, Meter meter) : IDisposable
 {
     /// <summary>Messages that were popped together.</summary>
     public const string CheckPoint = "CK";
@@ -21,22 +21,15 @@ internal sealed class PopMetrics : IDisposable
     /// <summary>Messages that a consumer is done with.</summary>
     public const string Acknowledgement = "ACK";
 
-    private readonly Meter _meter;
-    private readonly MetricLabels _labels;
-    private readonly Counter<long> _in;
-    private readonly Counter<long> _out;
-    private readonly Counter<long> _retries;
+    private readonly MetricLabels _labels = new(address);
+    private readonly Counter<long> _in = meter.CreateCounter<long>("rocketmq_pop_revive_in_message_total");
+    private readonly Counter<long> _out = meter.CreateCounter<long>("rocketmq_pop_revive_out_message_total");
+    private readonly Counter<long> _retries = meter.CreateCounter<long>("rocketmq_pop_revive_retry_messages_total");
 
     public PopMetrics(BrokerAddress address)
-    {
-        _meter = BrokerTelemetry.CreateMeter(address);
-        _labels = new MetricLabels(address);
-        _in = _meter.CreateCounter<long>("rocketmq_pop_revive_in_message_total");
-        _out = _meter.CreateCounter<long>("rocketmq_pop_revive_out_message_total");
-        _retries = _meter.CreateCounter<long>("rocketmq_pop_revive_retry_messages_total");
-    }
+        : this(address, BrokerTelemetry.CreateMeter(address)) { }
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => meter.Dispose();
 
     /// <summary>The revive log took a record, or refused it.</summary>
     public void Written(string topic, string group, string type, AppendStatus status)

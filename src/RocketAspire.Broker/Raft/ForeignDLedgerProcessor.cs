@@ -5,7 +5,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Raft;
 
 /// <summary>Refuses Apache DLedger's requests (50000 to 50002, 51001 to 51005), and reports their sender.</summary>
-internal sealed class ForeignDLedgerProcessor(int code, Action<string> met) : ImmediateProcessor(code)
+internal sealed class ForeignDLedgerProcessor(Action<string> met)
 {
     /// <summary>
     /// Source:
@@ -13,7 +13,7 @@ internal sealed class ForeignDLedgerProcessor(int code, Action<string> met) : Im
     /// </summary>
     public static readonly IReadOnlyList<int> Codes = [50000, 50001, 50002, 51001, 51002, 51003, 51004, 51005];
 
-    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
+    public RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         met(SenderOf(request) ?? connection.RemoteEndPoint.Address.ToString());
         return request.CreateResponse(

@@ -128,12 +128,10 @@ internal sealed class LeaderAddress : IAsyncDisposable
             if (!_told)
             {
                 _ = Task.Run(() =>
-                    RaftLog.LeaderAddressTaken(
-                        _logger,
-                        _endpoint.ToString(),
-                        $"it is in use by {PortHolder.Describe(_endpoint.Port) ?? "a process that has released it meanwhile"}"
-                    )
-                );
+                {
+                    var holder = SystemPorts.Current.DescribeListener(_endpoint.Port) ?? "a process that has released it meanwhile";
+                    RaftLog.LeaderAddressTaken(_logger, _endpoint.ToString(), $"it is in use by {holder}");
+                });
             }
             _told = true;
             return;

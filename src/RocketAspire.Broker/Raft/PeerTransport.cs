@@ -75,7 +75,8 @@ internal sealed class PeerTransport : IAsyncDisposable
     {
         _inbox = inbox;
         List<IRequestProcessor> table = [new RaftMessageProcessor(_links.ContainsKey, OnReceived), .. _processors];
-        foreach (var code in ForeignDLedgerProcessor.Codes) table.Add(new ForeignDLedgerProcessor(code, OnForeign));
+        var foreign = new ForeignDLedgerProcessor(OnForeign);
+        foreach (var code in ForeignDLedgerProcessor.Codes) table.Add(Processor.Of(code, foreign.Process));
         _server = await RemotingServer
             .StartAsync(
                 [_listen],

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
@@ -127,19 +128,12 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
 
     private async ValueTask SendAsync(byte[] buffer, int size, CancellationToken cancellationToken)
     {
-        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            HaWire.WriteTransferHeader(buffer, _next, size);
-            await stream.WriteAsync(buffer.AsMemory(0, HaWire.TransferHeaderSize + size), cancellationToken).ConfigureAwait(false);
-            _next += size;
-            Rate.Add(size);
-            Volatile.Write(ref _lastSent, time.GetTimestamp());
-        }
-        finally
-        {
-            _sending.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_sending, cancellationToken).ConfigureAwait(false);
+        HaWire.WriteTransferHeader(buffer, _next, size);
+        await stream.WriteAsync(buffer.AsMemory(0, HaWire.TransferHeaderSize + size), cancellationToken).ConfigureAwait(false);
+        _next += size;
+        Rate.Add(size);
+        Volatile.Write(ref _lastSent, time.GetTimestamp());
     }
 
     private async Task KeepAliveAsync(CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Replication;
@@ -138,17 +139,10 @@ internal sealed class HaReceiver(Stream stream, MessageStore store, ReplicationO
 
     private async ValueTask ReportAsync(long offset, CancellationToken cancellationToken)
     {
-        await _sending.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            HaWire.WriteReport(_report, offset);
-            await stream.WriteAsync(_report, cancellationToken).ConfigureAwait(false);
-            Volatile.Write(ref _lastReport, time.GetTimestamp());
-        }
-        finally
-        {
-            _sending.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_sending, cancellationToken).ConfigureAwait(false);
+        HaWire.WriteReport(_report, offset);
+        await stream.WriteAsync(_report, cancellationToken).ConfigureAwait(false);
+        Volatile.Write(ref _lastReport, time.GetTimestamp());
     }
 
     private async Task KeepAliveAsync(CancellationToken cancellationToken)

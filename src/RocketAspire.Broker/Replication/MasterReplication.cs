@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
@@ -49,10 +50,11 @@ internal sealed class MasterReplication : IMasterSlaveReplication, IReplicatedWr
             && tables.OfType<SubscriptionGroupTable>().FirstOrDefault() is { } groups
             ? new ReturnedOffsets(offsets, groups, store, wasDeleted)
             : null;
+        var requests = new CatchUpRequests(_catchUp);
         Processors =
         [
-            new HandshakeProcessor(_catchUp),
-            new CopyBackProcessor(_catchUp),
+            Processor.Of(RequestCode.ReplicationHandshake, requests.HandshakeAsync),
+            Processor.Of(RequestCode.ReplicationCopyBack, requests.CopyBackAsync),
             new TableWatchProcessor(_watch, store, () => _catchUp.IsOpen, time, returned),
         ];
     }

@@ -255,7 +255,7 @@ internal sealed class SlaveSession(
             if (store.MinPhysicalOffset > 0) copies.Add(new(TableBundle.QueueEnds, 0, store.Retention.EndsOfExpiredQueues()));
             if (copies.Count > 0)
             {
-                foreach (var request in CopyBackProcessor.CreateTablesRequests(options.BrokerId, TableBundle.Encode(copies)))
+                foreach (var request in CatchUpRequests.CreateTablesRequests(options.BrokerId, TableBundle.Encode(copies)))
                     await SendBackAsync(master, request, cancellationToken).ConfigureAwait(false);
             }
             var buffer = new byte[CopyBackPieceBytes];
@@ -263,7 +263,7 @@ internal sealed class SlaveSession(
             {
                 var size = store.ReadRaw(offset, buffer);
                 if (size == 0) throw new FormatException($"this slave has nothing at offset {offset}");
-                var request = CopyBackProcessor.CreateLogRequest(options.BrokerId, offset, copy.To, buffer.AsMemory(0, size));
+                var request = CatchUpRequests.CreateLogRequest(options.BrokerId, offset, copy.To, buffer.AsMemory(0, size));
                 var answer = await SendBackAsync(master, request, cancellationToken).ConfigureAwait(false);
                 offset = HandshakeRequest.ParseLong(answer.ExtFields, "nextOffset");
             }

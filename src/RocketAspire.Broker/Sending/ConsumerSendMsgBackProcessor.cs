@@ -18,13 +18,12 @@ internal sealed class ConsumerSendMsgBackProcessor(
     MessageWriter writer,
     ITableCommit topicsCommit,
     BrokerStats stats,
-    LiveOptions liveOptions
-) : HeaderProcessor<ConsumerSendMsgBackRequestHeader>(RequestCode.ConsumerSendMsgBack)
+    LiveOptions liveOptions)
 {
     // The first retry comes after level 3 (10 s).
     private const int FirstRetryLevel = 3;
 
-    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+    public async ValueTask<RemotingCommand?> ProcessAsync(
         RemotingConnection connection, RemotingCommand request, ConsumerSendMsgBackRequestHeader header,
         CancellationToken cancellationToken)
     {

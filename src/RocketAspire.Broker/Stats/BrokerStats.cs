@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Stats;
 
@@ -101,6 +103,14 @@ internal sealed class BrokerStats : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _timer.DisposeAsync();
+
+    /// <summary>VIEW_BROKER_STATS_DATA (315): a counter's last minute, hour and day.</summary>
+    public RemotingCommand View(RemotingCommand request, ViewBrokerStatsDataRequestHeader header)
+    {
+        return Find(header.StatsName, header.StatsKey) is { } data
+            ? request.CreateResponse(ResponseCode.Success, body: data.Encode())
+            : request.CreateResponse(ResponseCode.SystemError, $"The stats <{header.StatsName}> <{header.StatsKey}> not exist");
+    }
 
     /// <summary>A topic holds no @, a group may.</summary>
     private static (string Topic, string Group) TopicAndGroup(string key)

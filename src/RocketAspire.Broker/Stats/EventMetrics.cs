@@ -12,7 +12,7 @@ namespace RocketAspire.Broker.Stats;
 /// They cost nothing without a listener.
 /// Sources: BrokerMetricsManager and DefaultStoreMetricsManager of https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3
 /// </remarks>
-internal sealed class EventMetrics : IAsyncDisposable
+internal sealed class EventMetrics(BrokerAddress address, Meter meter) : IAsyncDisposable
 {
     // Apache's bounds, so that both brokers' histograms add up: bytes, seconds and milliseconds.
     private static readonly InstrumentAdvice<long> Bytes = Bounds(1 << 10, 4 << 10, 512 << 10, 1 << 20, 2 << 20, 4 << 20);
@@ -20,49 +20,33 @@ internal sealed class EventMetrics : IAsyncDisposable
     private static readonly InstrumentAdvice<long> DelaySeconds = Bounds(60, 600, 3600, 12 * 3600, 24 * 3600, 3 * 24 * 3600);
     private static readonly InstrumentAdvice<long> CreateMs = Bounds(10, 100, 1000, 3000, 5000);
 
-    private readonly Meter _meter;
-    private readonly MetricLabels _labels;
-    private readonly MetricLabels _storeLabels;
-    private readonly Counter<long> _messagesIn;
-    private readonly Counter<long> _bytesIn;
-    private readonly Counter<long> _messagesOut;
-    private readonly Counter<long> _bytesOut;
-    private readonly Counter<long> _deadLetters;
-    private readonly Counter<long> _commits;
-    private readonly Counter<long> _rollbacks;
-    private readonly Counter<long> _timersTaken;
-    private readonly Counter<long> _timersDelivered;
-    private readonly Histogram<long> _sizes;
-    private readonly Histogram<long> _finishes;
-    private readonly Histogram<long> _delays;
-    private readonly Histogram<long> _topicCreations;
-    private readonly Histogram<long> _groupCreations;
+    private readonly MetricLabels _labels = new(address);
+    private readonly MetricLabels _storeLabels = MetricLabels.OfStore(address);
+    private readonly Counter<long> _messagesIn = meter.CreateCounter<long>("rocketmq_messages_in_total");
+    private readonly Counter<long> _bytesIn = meter.CreateCounter<long>("rocketmq_throughput_in_total");
+    private readonly Counter<long> _messagesOut = meter.CreateCounter<long>("rocketmq_messages_out_total");
+    private readonly Counter<long> _bytesOut = meter.CreateCounter<long>("rocketmq_throughput_out_total");
+    private readonly Counter<long> _deadLetters = meter.CreateCounter<long>("rocketmq_send_to_dlq_messages_total");
+    private readonly Counter<long> _commits = meter.CreateCounter<long>("rocketmq_commit_messages_total");
+    private readonly Counter<long> _rollbacks = meter.CreateCounter<long>("rocketmq_rollback_messages_total");
+    private readonly Counter<long> _timersTaken = meter.CreateCounter<long>("rocketmq_timer_enqueue_total");
+    private readonly Counter<long> _timersDelivered = meter.CreateCounter<long>("rocketmq_timer_dequeue_total");
+    private readonly Histogram<long> _sizes = meter.CreateHistogram("rocketmq_message_size", advice: Bytes);
+    // Apache's broker records seconds here, in buckets of seconds, and calls the unit ms: dashboards made for it expect both.
+    private readonly Histogram<long> _finishes =
+        meter.CreateHistogram("rocketmq_finish_message_latency", "ms", "In seconds.", advice: FinishSeconds);
+    private readonly Histogram<long> _delays = meter.CreateHistogram("rocketmq_delay_message_latency", "seconds", advice: DelaySeconds);
+    private readonly Histogram<long> _topicCreations =
+        meter.CreateHistogram("rocketmq_topic_create_execution_time", "milliseconds", advice: CreateMs);
+    private readonly Histogram<long> _groupCreations =
+        meter.CreateHistogram("rocketmq_consumer_group_create_execution_time", "milliseconds", advice: CreateMs);
 
     public EventMetrics(BrokerAddress address)
-    {
-        _meter = BrokerTelemetry.CreateMeter(address);
-        _labels = new MetricLabels(address);
-        _storeLabels = MetricLabels.OfStore(address);
-        _messagesIn = _meter.CreateCounter<long>("rocketmq_messages_in_total");
-        _bytesIn = _meter.CreateCounter<long>("rocketmq_throughput_in_total");
-        _messagesOut = _meter.CreateCounter<long>("rocketmq_messages_out_total");
-        _bytesOut = _meter.CreateCounter<long>("rocketmq_throughput_out_total");
-        _deadLetters = _meter.CreateCounter<long>("rocketmq_send_to_dlq_messages_total");
-        _commits = _meter.CreateCounter<long>("rocketmq_commit_messages_total");
-        _rollbacks = _meter.CreateCounter<long>("rocketmq_rollback_messages_total");
-        _timersTaken = _meter.CreateCounter<long>("rocketmq_timer_enqueue_total");
-        _timersDelivered = _meter.CreateCounter<long>("rocketmq_timer_dequeue_total");
-        _sizes = _meter.CreateHistogram("rocketmq_message_size", advice: Bytes);
-        // Apache's broker records seconds here, in buckets of seconds, and calls the unit ms: dashboards made for it expect both.
-        _finishes = _meter.CreateHistogram("rocketmq_finish_message_latency", "ms", "In seconds.", advice: FinishSeconds);
-        _delays = _meter.CreateHistogram("rocketmq_delay_message_latency", "seconds", advice: DelaySeconds);
-        _topicCreations = _meter.CreateHistogram("rocketmq_topic_create_execution_time", "milliseconds", advice: CreateMs);
-        _groupCreations = _meter.CreateHistogram("rocketmq_consumer_group_create_execution_time", "milliseconds", advice: CreateMs);
-    }
+        : this(address, BrokerTelemetry.CreateMeter(address)) { }
 
     public ValueTask DisposeAsync()
     {
-        _meter.Dispose();
+        meter.Dispose();
         return default;
     }
 

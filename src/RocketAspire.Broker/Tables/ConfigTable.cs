@@ -7,24 +7,17 @@ namespace RocketAspire.Broker.Tables;
 /// Settings by name, with a version that grows with each change. The derived table defines the entries and the rules for changes.
 /// </summary>
 /// <typeparam name="TConfig">One entry's settings; never changed in place.</typeparam>
-internal abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
+internal abstract class ConfigTable<TConfig>(TimeProvider time) : ILoggedTable, IPacedTable
     where TConfig : class
 {
     // Readers go without the lock; every write holds it, so that version and content move together.
     private readonly ConcurrentDictionary<string, TConfig> _entries = new(StringComparer.Ordinal);
     private readonly ChangedKeys<string> _changes = new();
-    private readonly TimeProvider _time;
-    private DataVersion _version;
+    private DataVersion _version = new(time.GetUtcNow().ToUnixTimeMilliseconds(), 0);
     private UnsavedKeys? _unsaved;
     private int _count;
     private int _counted;
     private long _urgentChanges;
-
-    private protected ConfigTable(TimeProvider time)
-    {
-        _time = time;
-        _version = new DataVersion(Now, 0);
-    }
 
     public event Action? Changed;
 
@@ -51,7 +44,7 @@ internal abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
     /// <summary>Local changes must not be made. Read under the lock.</summary>
     private protected bool IsClosed => _changes.IsClosed;
 
-    private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public abstract byte[] ToJson();
 

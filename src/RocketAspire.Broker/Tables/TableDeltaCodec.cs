@@ -52,7 +52,7 @@ internal static class TableDeltaCodec
         if (delta.Version is { } version)
         {
             json.Key("version");
-            version.Write(json);
+            json.Value(version);
         }
 
         return json.EndBody();

@@ -32,18 +32,8 @@ internal sealed class TableFiles : IAsyncDisposable
         var offsets = new OffsetStorage(directory, options.EnableLmq, options.Rules.UsesOneOffsetFile, device, logger);
         ConsumerOffsets = new TableFile(tables.ConsumerOffsets, offsets, logger, isProgress: true) { Store = store };
         DelayOffsets = new TableFile(tables.DelayOffsets, directory, device, logger, isProgress: true) { Store = store };
-        _offsetTimer = time.CreateTimer(
-            static state => _ = ((TableFile)state!).TrySaveAsync(),
-            ConsumerOffsets,
-            options.FlushConsumerOffsetInterval,
-            options.FlushConsumerOffsetInterval
-        );
-        _delayTimer = time.CreateTimer(
-            static state => _ = ((TableFile)state!).TrySaveAsync(),
-            DelayOffsets,
-            options.FlushDelayOffsetInterval,
-            options.FlushDelayOffsetInterval
-        );
+        _offsetTimer = SaveEvery(options.FlushConsumerOffsetInterval, ConsumerOffsets);
+        _delayTimer = SaveEvery(options.FlushDelayOffsetInterval, DelayOffsets);
     }
 
     public TableFile Topics { get; }
@@ -79,6 +69,9 @@ internal sealed class TableFiles : IAsyncDisposable
         if (_pacers.Length > 0) await _groupChanges.FinishAsync().ConfigureAwait(false);
         foreach (var file in new[] { Topics, ConsumerOffsets, DelayOffsets }) await file.TrySaveAsync().ConfigureAwait(false);
     }
+
+    private ITimer SaveEvery(TimeSpan interval, TableFile file) =>
+        _time.CreateTimer(static state => _ = ((TableFile)state!).TrySaveAsync(), file, interval, interval);
 
     private void SaveTopics() => _ = Task.Run(Topics.TrySaveAsync);
 

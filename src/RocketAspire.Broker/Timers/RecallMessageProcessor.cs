@@ -20,12 +20,11 @@ internal sealed class RecallMessageProcessor(
     TimerAdmission timers,
     BrokerAddress address,
     LiveOptions liveOptions,
-    TimeProvider time
-) : HeaderProcessor<RecallMessageRequestHeader>(RequestCode.RecallMessage)
+    TimeProvider time)
 {
     private const string NotAvailable = "recall failed, broker service not available";
 
-    protected override async ValueTask<RemotingCommand?> ProcessAsync(
+    public async ValueTask<RemotingCommand?> ProcessAsync(
         RemotingConnection connection, RemotingCommand request, RecallMessageRequestHeader header, CancellationToken cancellationToken)
     {
         if (Check(header, out var handle) is { } refusal) return request.CreateResponse(refusal.Code, refusal.Remark);

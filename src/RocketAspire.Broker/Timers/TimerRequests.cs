@@ -26,7 +26,7 @@ internal sealed class TimerRequests(TimerMessageService timers)
     {
         var json = FastJsonWriter.StartBody();
         json.Key("dataVersion");
-        DataVersion.Zero.Write(json);
+        json.Value(DataVersion.Zero);
         json.StartObject("timingCount");
         json.EndObject();
         return json.EndBody();

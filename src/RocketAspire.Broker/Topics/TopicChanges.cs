@@ -37,9 +37,6 @@ internal sealed class TopicChanges(
         return null;
     }
 
-    /// <inheritdoc cref="ReleaseRules.ReadsFieldsOf5"/>
-    public bool ReadsFieldsOf5 => liveOptions.Current.Rules.ReadsFieldsOf5;
-
     /// <summary>Null when the topic may be deleted here. One that isn't there may be.</summary>
     public Refusal? WhyNotDeletable(string topic) =>
         liveOptions.IsSlave && !liveOptions.Current.Rules.SlaveAcceptsDeletions ? new(ResponseCode.SystemError, Refusal.SlaveRemark)

@@ -1,17 +1,20 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Requests;
+using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Topics;
 
 /// <summary>The requests that create, read and delete topics.</summary>
-internal sealed class TopicRequests(TopicConfigTable topics, TopicChanges admin, ILogger logger)
+internal sealed class TopicRequests(
+    TopicConfigTable topics, TopicChanges admin, MessageStore store, BrokerAddress address, ReleaseRules rules, ILogger logger)
 {
     public RemotingCommand Get(RemotingCommand request, TopicRequestHeader header)
     {
@@ -29,7 +32,7 @@ internal sealed class TopicRequests(TopicConfigTable topics, TopicChanges admin,
     {
         // Readiness asks for it on any broker; ours has it from the start.
         if (header.Topic == TopicNames.Probe) return request.CreateResponse(ResponseCode.Success);
-        if (TopicAttributes.TryParse(admin.ReadsFieldsOf5 ? header.Attributes : null, out var attributes) is { } wrong)
+        if (TopicAttributes.TryParse(rules.ReadsFieldsOf5 ? header.Attributes : null, out var attributes) is { } wrong)
             return request.CreateResponse(ResponseCode.SystemError, wrong);
         var topic = new TopicConfig
         {
@@ -39,7 +42,7 @@ internal sealed class TopicRequests(TopicConfigTable topics, TopicChanges admin,
             Perm = header.Perm,
             TopicFilterType = header.TopicFilterType,
             TopicSysFlag = header.TopicSysFlag ?? 0,
-            Order = header.Order && admin.ReadsFieldsOf5,
+            Order = header.Order && rules.ReadsFieldsOf5,
             Attributes = attributes,
         };
         if (await admin.PutAsync([topic], cancellationToken).ConfigureAwait(false) is { } refusal)
@@ -90,6 +93,26 @@ internal sealed class TopicRequests(TopicConfigTable topics, TopicChanges admin,
         }
 
         return request.CreateResponse(ResponseCode.Success);
+    }
+
+    /// <summary>GET_TOPIC_STATS_INFO (202): first and last message of each of a topic's queues.</summary>
+    public RemotingCommand GetStats(RemotingCommand request, TopicRequestHeader header)
+    {
+        if (topics.Find(header.Topic) is not { } topic)
+            return request.CreateResponse(ResponseCode.TopicNotExist, $"topic[{header.Topic}] not exist");
+
+        var count = rules.TopicStatsListReadQueues ? Math.Max(topic.WriteQueueNums, topic.ReadQueueNums) : topic.WriteQueueNums;
+        var queues = new List<KeyValuePair<MessageQueue, TopicOffset>>(count);
+        for (var queueId = 0; queueId < count; queueId++)
+        {
+            var (min, max) = store.QueueBounds(header.Topic, queueId);
+            var updatedAt = max > min ? store.StoreTimeAt(header.Topic, queueId, max - 1) : 0;
+            queues.Add(
+                new(new(header.Topic, address.BrokerName, queueId), new(Math.Max(0, min), Math.Max(0, max), Math.Max(0, updatedAt)))
+            );
+        }
+
+        return request.CreateResponse(ResponseCode.Success, body: new TopicStatsTable(queues).Encode(StandardJson.IsWanted(request)));
     }
 
     private static List<TopicConfig> Topics(ReadOnlySpan<byte> body) =>

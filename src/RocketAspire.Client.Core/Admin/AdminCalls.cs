@@ -89,6 +89,10 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public async Task<IReadOnlyDictionary<string, string>> SettingsAsync(string address, int code, CancellationToken cancellationToken) =>
         Properties(await DemandAsync(address, code, null, cancellationToken).ConfigureAwait(false));
 
+    public Task UpdateSettingsAsync(
+        string address, int code, IReadOnlyDictionary<string, string> settings, CancellationToken cancellationToken) =>
+        DemandAsync(address, code, null, cancellationToken, Encoding.UTF8.GetBytes(PropertiesFile.Write(settings)));
+
     /// <summary>Returns refusals too.</summary>
     public ValueTask<RemotingCommand> AskAsync(string address, int code, ExtFields? fields, CancellationToken cancellationToken) =>
         Connection.AskAsync(address, RemotingCommand.CreateRequest(code, fields), cancellationToken);

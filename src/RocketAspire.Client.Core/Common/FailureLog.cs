@@ -58,7 +58,7 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
         var address = (error as RemotingTimeoutException)?.Address ?? (error as RemotingSendException)?.Address;
         lock (_gate)
         {
-            if (address is null || _failures.ContainsKey(Reaching(address))) LivenessLog.AttemptFailed(logger, work, error.Message);
+            if (address is null || _failures.ContainsKey(Reaching(address))) Log.AttemptFailed(logger, work, error.Message);
             else Note(work, ReasonOf(error), null, endsWith: Reaching(address));
         }
     }
@@ -101,7 +101,7 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
     /// <param name="endsWith">Other work whose failure, if it has one, is the cause of this one.</param>
     private void Note(string work, string reason, string? kind, string? endsWith = null)
     {
-        LivenessLog.AttemptFailed(logger, work, reason);
+        Log.AttemptFailed(logger, work, reason);
         lock (_gate)
         {
             var now = time.GetTimestamp();
@@ -124,14 +124,14 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
 
     private Warning Report(string work, string reason, long since, string? kind)
     {
-        LivenessLog.FailureLasts(logger, work, reason);
+        Log.FailureLasts(logger, work, reason);
         return new(work, since, kind);
     }
 
     private void Remove(string work)
     {
         if (_failures.Remove(work, out var ended) && ended.Warning is { } warning && _failures.Values.All(one => one.Warning != warning))
-            LivenessLog.FailureEnded(logger, warning.Work, (long)time.GetElapsedTime(warning.Since).TotalSeconds);
+            Log.FailureEnded(logger, warning.Work, (long)time.GetElapsedTime(warning.Since).TotalSeconds);
     }
 
     private sealed record Failure(long Since, long Last, string Reason, Warning? Warning, string? EndsWith);

@@ -6,9 +6,7 @@ namespace RocketAspire.Client.Common;
 /// <summary>
 /// Repeats one task: after each interval, and immediately when it is woken. A failure is logged and doesn't stop the loop.
 /// </summary>
-/// <param name="work">Runs one round and returns the delay until the next one.</param>
-internal sealed class WakeableLoop(string name, Func<CancellationToken, Task<TimeSpan>> work, TimeProvider time, ILogger logger)
-    : IAsyncDisposable
+internal sealed class WakeableLoop(string name, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly WakeSignal _signal = new(time);
@@ -16,7 +14,8 @@ internal sealed class WakeableLoop(string name, Func<CancellationToken, Task<Tim
     private Task _running = Task.CompletedTask;
     private int _disposed;
 
-    public void Start(TimeSpan first) => _running = Task.Run(() => RunAsync(first));
+    /// <param name="work">Runs one round and returns the delay until the next one.</param>
+    public void Start(Func<CancellationToken, Task<TimeSpan>> work, TimeSpan first) => _running = Task.Run(() => RunAsync(work, first));
 
     public void Wake() => _signal.Set();
 
@@ -28,7 +27,7 @@ internal sealed class WakeableLoop(string name, Func<CancellationToken, Task<Tim
         _stop.Dispose();
     }
 
-    private async Task RunAsync(TimeSpan pause)
+    private async Task RunAsync(Func<CancellationToken, Task<TimeSpan>> work, TimeSpan pause)
     {
         while (!_stop.IsCancellationRequested)
         {

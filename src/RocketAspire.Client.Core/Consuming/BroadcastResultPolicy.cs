@@ -38,7 +38,7 @@ internal sealed class BroadcastResultPolicy(
         }
 
         if (again.Count == 0) return done;
-        var pause = GrowingPause.After(again.Max(static message => message.ReconsumeTimes));
+        var pause = RetryDelays.GrowingPause(again.Max(static message => message.ReconsumeTimes));
         DelayedAction.Run(time, result.SuspendFor ?? result.PauseOr(pause), () =>
         {
             foreach (var message in again) message.ReconsumeTimes++;

@@ -35,8 +35,8 @@ internal sealed class ConsumerSession : GroupSession
         {
             Locks = new QueueLocks(Calls, client.Time, client.FailureLog);
             _claims = new QueueClaims(Calls, client.Time, logger);
-            _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
-            _checkClaims = new WakeableLoop("looking for claims on queues", CheckClaimsAsync, client.Time, logger);
+            _renew = new WakeableLoop("renewing locks", client.Time, logger);
+            _checkClaims = new WakeableLoop("looking for claims on queues", client.Time, logger);
         }
 
         _duplicateIds = new DuplicateIdWatch(client, Calls, logger);
@@ -49,22 +49,11 @@ internal sealed class ConsumerSession : GroupSession
             Group = settings.Group,
             Order = Order,
         };
-        if (settings.Rebalance is { } rebalance)
-        {
-            _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger)
-            {
-                Tails = Tails,
-                Claims = _claims,
-                IsConcernedBy = IsConcernedBy,
-            };
-        }
+        if (settings.Rebalance is { } rebalance) _rebalancer = new Rebalancer(this, rebalance, _duplicateIds, _claims, logger);
 
-        _persist = new WakeableLoop("storing progress", PersistRegularlyAsync, client.Time, logger);
+        _persist = new WakeableLoop("storing progress", client.Time, logger);
         if (settings is { ConsumeType: "CONSUME_PASSIVELY", Model: MessageModel.Clustering, ReadsPopRetries: false })
-        {
-            var watch = new PopRetryWatch(client, Calls, () => Subscriptions, settings.PersistInterval, logger);
-            _popRetries = new WakeableLoop("looking for retries of pops", watch.CheckAsync, client.Time, logger);
-        }
+            _popRetries = new WakeableLoop("looking for retries of pops", client.Time, logger);
 
         Member = new ConsumerMember(this, direct, logger);
     }
@@ -165,10 +154,11 @@ internal sealed class ConsumerSession : GroupSession
     protected override ValueTask BeginAsync(CancellationToken cancellationToken)
     {
         _rebalancer?.Start();
-        _persist.Start(Settings.PersistInterval);
-        _renew?.Start(QueueLocks.RenewInterval);
-        _checkClaims?.Start(QueueClaims.ShortestPause);
-        _popRetries?.Start(Settings.PersistInterval);
+        _persist.Start(PersistRegularlyAsync, Settings.PersistInterval);
+        _renew?.Start(RenewAsync, QueueLocks.RenewInterval);
+        _checkClaims?.Start(CheckClaimsAsync, QueueClaims.ShortestPause);
+        var popRetryWatch = new PopRetryWatch(this, _logger);
+        _popRetries?.Start(popRetryWatch.CheckAsync, Settings.PersistInterval);
         return default;
     }
 

@@ -8,7 +8,10 @@ namespace RocketAspire.Client.Consuming;
 /// at most once, so the backlog is never longer than the assignment. An orderly queue has one call at a time. When a handler exceeds its
 /// timeout, another worker replaces its worker, so that hung handlers don't block the others.
 /// </summary>
-internal sealed class DeliveryPool<TQueue>
+/// <param name="overloadChanged">Gets true when hung handlers occupy all places, and false when some of them have ended.</param>
+internal sealed class DeliveryPool<TQueue>(
+    RocketMQConsumerOptions options, MessageHandler handler, IResultPolicy<TQueue> policy, TimeProvider time, ILogger logger,
+    Func<bool, Task>? overloadChanged = null)
     where TQueue : class, IDeliveryQueue
 {
     // The maximum number of replaced workers, as a multiple of the concurrency: each hung handler keeps its memory, and a thread if it
@@ -18,41 +21,16 @@ internal sealed class DeliveryPool<TQueue>
     private static readonly TimeSpan FaultDelay = TimeSpan.FromSeconds(1);
 
     private readonly ReadyQueues<TQueue> _readyQueues = new();
-    private readonly RocketMQConsumerOptions _options;
-    private readonly MessageHandler _handler;
-    private readonly IResultPolicy<TQueue> _policy;
-    private readonly Func<bool, Task>? _overloadChanged;
-    private readonly ILogger _logger;
-    private readonly TimeProvider _time;
-    private readonly WakeableLoop _timeouts;
+    private readonly WakeableLoop _timeouts = new("checking for handler timeouts", time, logger);
 
     // Replaced whole, by the start and then only by the timeout check.
     private volatile Worker[] _workers = [];
     private bool _isOverloaded;
 
-    /// <param name="overloadChanged">Called with true when hung handlers occupy all places, and with false when some of them have ended.</param>
-    public DeliveryPool(
-        RocketMQConsumerOptions options,
-        MessageHandler handler,
-        IResultPolicy<TQueue> policy,
-        TimeProvider time,
-        ILogger logger,
-        Func<bool, Task>? overloadChanged = null
-    )
-    {
-        _options = options;
-        _handler = handler;
-        _policy = policy;
-        _overloadChanged = overloadChanged;
-        _time = time;
-        _logger = logger;
-        _timeouts = new WakeableLoop("checking for handler timeouts", SweepAsync, time, logger);
-    }
-
     public void Start()
     {
-        _workers = [.. Enumerable.Range(0, _options.Concurrency).Select(_ => new Worker(WorkAsync))];
-        _timeouts.Start(SweepInterval);
+        _workers = [.. Enumerable.Range(0, options.Concurrency).Select(_ => new Worker(WorkAsync))];
+        _timeouts.Start(SweepAsync, SweepInterval);
     }
 
     /// <summary>Messages whose handlers exceeded the timeout and still run.</summary>
@@ -61,7 +39,7 @@ internal sealed class DeliveryPool<TQueue>
 
     private IEnumerable<Delivery> Running => _workers.Select(static worker => worker.Delivery).OfType<Delivery>();
 
-    private TimeSpan SweepInterval => TimeSpan.FromMilliseconds(Math.Clamp(_options.ConsumeTimeout.TotalMilliseconds / 10, 20, 60_000));
+    private TimeSpan SweepInterval => TimeSpan.FromMilliseconds(Math.Clamp(options.ConsumeTimeout.TotalMilliseconds / 10, 20, 60_000));
 
     public void Offer(TQueue queue)
     {
@@ -79,7 +57,7 @@ internal sealed class DeliveryPool<TQueue>
         var ended = Task.WhenAll(_workers.Select(static worker => worker.Ended));
         try
         {
-            await ended.WaitAsync(grace, _time).ConfigureAwait(false);
+            await ended.WaitAsync(grace, time).ConfigureAwait(false);
             return [];
         }
         catch (TimeoutException)
@@ -89,7 +67,7 @@ internal sealed class DeliveryPool<TQueue>
 
         try
         {
-            await ended.WaitAsync(TimeSpan.FromSeconds(1), _time).ConfigureAwait(false);
+            await ended.WaitAsync(TimeSpan.FromSeconds(1), time).ConfigureAwait(false);
             return [];
         }
         catch (TimeoutException)
@@ -100,7 +78,7 @@ internal sealed class DeliveryPool<TQueue>
 
     private async Task WorkAsync(Worker worker)
     {
-        while (await _readyQueues.TakeAsync().ConfigureAwait(false) is { } queue && !_handler.IsStopping)
+        while (await _readyQueues.TakeAsync().ConfigureAwait(false) is { } queue && !handler.IsStopping)
         {
             if (!MayDeliver(queue))
             {
@@ -111,9 +89,9 @@ internal sealed class DeliveryPool<TQueue>
                 continue;
             }
 
-            var messages = queue.Take(_options.ConsumeBatchSize, queue.IsOrdered);
+            var messages = queue.Take(options.ConsumeBatchSize, queue.IsOrdered);
             if (messages.Count == 0) continue;
-            if (messages.Count > 1 && _options.Routes is { } routes) messages = OfOneHandler(queue, messages, routes);
+            if (messages.Count > 1 && options.Routes is { } routes) messages = OfOneHandler(queue, messages, routes);
             if (!queue.IsOrdered) Offer(queue);
             bool isReplaced;
             try
@@ -134,26 +112,26 @@ internal sealed class DeliveryPool<TQueue>
     /// <summary>Keeps the messages that the first one's handler gets in one call, and returns the others to their queue.</summary>
     private List<RocketMQReceivedMessage> OfOneHandler(TQueue queue, List<RocketMQReceivedMessage> messages, IHandlerRoutes routes)
     {
-        var handler = routes.OptionsOf(messages[0]);
+        var ofFirst = routes.OptionsOf(messages[0]);
         var own = queue.IsOrdered ? messages.TakeWhile(IsOwn) : messages.Where(IsOwn);
-        List<RocketMQReceivedMessage> kept = [.. own.Take(handler?.ConsumeBatchSize ?? 1)];
+        List<RocketMQReceivedMessage> kept = [.. own.Take(ofFirst?.ConsumeBatchSize ?? 1)];
         if (kept.Count < messages.Count) queue.Return([.. messages.Except(kept)]);
         return kept;
 
-        bool IsOwn(RocketMQReceivedMessage message) => ReferenceEquals(routes.OptionsOf(message), handler);
+        bool IsOwn(RocketMQReceivedMessage message) => ReferenceEquals(routes.OptionsOf(message), ofFirst);
     }
 
-    private bool MayDeliver(TQueue queue) => !queue.IsPausedByConsumer && (!queue.IsOrdered || _policy.MayDeliver(queue));
+    private bool MayDeliver(TQueue queue) => !queue.IsPausedByConsumer && (!queue.IsOrdered || policy.MayDeliver(queue));
 
     /// <summary>True: the handler exceeded its timeout, and another worker has replaced this one.</summary>
     private async ValueTask<bool> DeliverAsync(Worker worker, TQueue queue, List<RocketMQReceivedMessage> messages)
     {
-        using var delivery = new Delivery(queue, messages, _time.GetTimestamp());
+        using var delivery = new Delivery(queue, messages, time.GetTimestamp());
         worker.Delivery = delivery;
         try
         {
-            queue.LastConsumeMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-            var (result, error) = await _handler.CallAsync(messages, delivery.Token).ConfigureAwait(false);
+            queue.LastConsumeMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            var (result, error) = await handler.CallAsync(messages, delivery.Token).ConfigureAwait(false);
             if (result.IsUnfinished) _readyQueues.Close();
             else if (delivery.TryClaim()) await ApplyResultAsync(delivery, result, error).ConfigureAwait(false);
         }
@@ -169,17 +147,17 @@ internal sealed class DeliveryPool<TQueue>
     {
         // The exception becomes the reason of a dead letter.
         if (delivery.IsOverdue && result.Action != ConsumeAction.Success && error is null or OperationCanceledException)
-            error = new TimeoutException($"the handler exceeded the ConsumeTimeout of {_options.ConsumeTimeout}");
+            error = new TimeoutException($"the handler exceeded the ConsumeTimeout of {options.ConsumeTimeout}");
         try
         {
-            await _policy.ApplyAsync(delivery.Queue, delivery.Messages, result, error, _time.GetElapsedTime(delivery.Started), this)
+            await policy.ApplyAsync(delivery.Queue, delivery.Messages, result, error, time.GetElapsedTime(delivery.Started), this)
                 .ConfigureAwait(false);
         }
         catch (Exception e)
         {
             // An internal error. Without another attempt, the queue's progress would stop here permanently.
-            Log.OutcomeFailed(_logger, delivery.Queue.Queue, e);
-            DelayedAction.Run(_time, FaultDelay, () =>
+            Log.OutcomeFailed(logger, delivery.Queue.Queue, e);
+            DelayedAction.Run(time, FaultDelay, () =>
             {
                 delivery.Queue.Return(delivery.Messages);
                 Offer(delivery.Queue);
@@ -189,22 +167,22 @@ internal sealed class DeliveryPool<TQueue>
 
     private async Task<TimeSpan> SweepAsync(CancellationToken cancellationToken)
     {
-        var late = Running.Where(delivery => !delivery.IsOverdue && _time.GetElapsedTime(delivery.Started) > _options.ConsumeTimeout)
+        var late = Running.Where(delivery => !delivery.IsOverdue && time.GetElapsedTime(delivery.Started) > options.ConsumeTimeout)
             .ToList();
         foreach (var delivery in late)
         {
             delivery.IsOverdue = true;
-            if (Running.Count(static running => running.IsReplaced) < _options.Concurrency * MaxHungPerWorker) Replace(delivery);
-            var (message, limitMs) = (delivery.Messages[0].MessageId, (long)_options.ConsumeTimeout.TotalMilliseconds);
+            if (Running.Count(static running => running.IsReplaced) < options.Concurrency * MaxHungPerWorker) Replace(delivery);
+            var (message, limitMs) = (delivery.Messages[0].MessageId, (long)options.ConsumeTimeout.TotalMilliseconds);
             if (delivery.Queue.IsOrdered)
             {
                 // The order requires that the queue waits until the handler ends.
-                Log.QueueWaitsForHandler(_logger, message, delivery.Queue.Queue, limitMs);
+                Log.QueueWaitsForHandler(logger, message, delivery.Queue.Queue, limitMs);
                 delivery.Cancel();
             }
             else if (delivery.TryClaim())
             {
-                Log.HandlerTimedOut(_logger, message, delivery.Queue.Queue, limitMs);
+                Log.HandlerTimedOut(logger, message, delivery.Queue.Queue, limitMs);
                 delivery.Cancel();
                 await ApplyResultAsync(delivery, ConsumeResult.RetryLater, null).ConfigureAwait(false);
             }
@@ -223,10 +201,10 @@ internal sealed class DeliveryPool<TQueue>
     private async Task CheckOverloadAsync()
     {
         var hung = Running.Count(static delivery => delivery is { IsOverdue: true, IsReplaced: false });
-        var isOverloaded = hung >= _options.Concurrency;
-        if (isOverloaded == _isOverloaded || _overloadChanged is null) return;
+        var isOverloaded = hung >= options.Concurrency;
+        if (isOverloaded == _isOverloaded || overloadChanged is null) return;
         _isOverloaded = isOverloaded;
-        await _overloadChanged(isOverloaded).ConfigureAwait(false);
+        await overloadChanged(isOverloaded).ConfigureAwait(false);
     }
 
     private sealed class Worker

@@ -51,7 +51,7 @@ internal abstract class GroupSession
 
     public GroupOrder Order { get; }
 
-    protected TailWatches Tails { get; }
+    public TailWatches Tails { get; }
 
     public Pauses Pauses { get; } = new();
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.Consuming;
@@ -38,7 +39,7 @@ internal sealed class MessageHandler(
             };
         var started = seen is null ? 0 : client.Time.GetTimestamp();
         foreach (var observer in observers) observer.BeforeDelivery(seen!);
-        var interception = DeliveryInterception.Begin(own, messages, logger);
+        var endInterception = own.Interceptors.Count == 0 ? null : Intercept(own, messages);
         ConsumeResult result;
         Exception? error = null;
         try
@@ -60,10 +61,23 @@ internal sealed class MessageHandler(
             (result, error) = (IsOrdered ? ConsumeResult.Suspend : ConsumeResult.RetryLater, e);
         }
 
-        interception?.End(result, error);
+        endInterception?.Invoke(result, error);
         if (seen is not null) (seen.Result, seen.Error, seen.Took) = (result, error, client.Time.GetElapsedTime(started));
         foreach (var observer in observers) observer.AfterDelivery(seen!);
         return (result, error);
+    }
+
+    /// <summary>Calls the interceptors before a handler, in its execution context. Returns what calls them afterwards.</summary>
+    private Action<ConsumeResult, Exception?> Intercept(RocketMQConsumerOptions own, IReadOnlyList<RocketMQReceivedMessage> messages)
+    {
+        var chain = new InterceptorChain<IDeliveryInterceptor>(own.Interceptors, logger);
+        var context = new DeliveryContext(own.Group, messages);
+        chain.Begin(interceptor => interceptor.BeforeDelivery(context));
+        return (result, error) =>
+        {
+            if (error is null) chain.End(interceptor => interceptor.AfterDelivery(context, result));
+            else chain.End(interceptor => interceptor.DeliveryFailed(context, error));
+        };
     }
 
     private async Task LogFailureAsync(RocketMQReceivedMessage message, Exception failure)

@@ -12,7 +12,7 @@ internal sealed class OrderedRetries(RocketMQClient client, RocketMQConsumerOpti
 
     /// <param name="retries">How often the message had come again before this failure.</param>
     public static TimeSpan PauseAfter(int retries, ConsumeResult result, RocketMQConsumerOptions options) =>
-        result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? GrowingPause.After(retries));
+        result.SuspendFor ?? result.PauseOr(options.SuspendTime ?? RetryDelays.GrowingPause(retries));
 
     /// <summary>Null: there is no limit, or the broker doesn't tell it.</summary>
     public ValueTask<int?> LimitAsync(MessageQueue queue) => _limit.InOrderAsync(queue, order, options.MessageModel);

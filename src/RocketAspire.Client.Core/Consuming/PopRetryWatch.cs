@@ -12,27 +12,25 @@ namespace RocketAspire.Client.Consuming;
 /// Once no member has <c>Pop</c> or <c>ReadPopRetries</c>, brokers no longer list these topics for the group, because no consumer
 /// subscribes to them.
 /// </remarks>
-internal sealed class PopRetryWatch(
-    RocketMQClient client, ConsumerGroupCalls calls, Func<IEnumerable<SubscriptionData>> subscriptions, TimeSpan firstPause,
-    ILogger logger)
+internal sealed class PopRetryWatch(GroupSession session, ILogger logger)
 {
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
 
     // The group's offset in each queue that had a backlog at the last check.
     private readonly Dictionary<MessageQueue, long> _waiting = [];
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
-    private readonly TimeSpan _firstPause = firstPause;
-    private TimeSpan _pause = firstPause;
+    private readonly ConsumerGroupCalls _calls = session.Calls;
+    private TimeSpan _pause = session.Settings.PersistInterval;
 
     /// <summary>Returns the pause before the next check.</summary>
     public async Task<TimeSpan> CheckAsync(CancellationToken cancellationToken)
     {
-        foreach (var retries in SubscriptionBuilder.PopRetries([.. subscriptions()], calls.Group))
+        foreach (var retries in SubscriptionBuilder.PopRetries([.. session.Subscriptions], _calls.Group))
         {
             if (_refused.Contains(retries.Topic)) continue;
             try
             {
-                var (address, answer) = await client.Connection
+                var (address, answer) = await session.Client.Connection
                     .AskAnyNameServerAsync(() => RouteCache.RouteRequest(retries.Topic), cancellationToken).ConfigureAwait(false);
                 if (RouteCache.ReadRoute(answer, address) is not { } route) continue;
                 foreach (var queue in RoutedQueues.Of(retries.Topic, route).Readable)
@@ -51,14 +49,14 @@ internal sealed class PopRetryWatch(
     private async Task CheckAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
         // Without an offset, this is the retry topic of another group with a similar name.
-        var offset = await calls.StoredOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
-        var count = offset < 0 ? 0 : await calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false)
-            - Math.Max(offset, await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false));
+        var offset = await _calls.StoredOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
+        var count = offset < 0 ? 0 : await _calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false)
+            - Math.Max(offset, await _calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false));
         var isSame = _waiting.Remove(queue, out var before) && before == offset;
         if (count <= 0) return;
         _waiting[queue] = offset;
         // Another member may still read the queue. If so, the offset has moved at the next check, which comes soon.
-        if (isSame) Log.PopRetriesUnread(logger, calls.Group, count, queue.Topic, queue.BrokerName);
-        else _pause = _firstPause;
+        if (isSame) Log.PopRetriesUnread(logger, _calls.Group, count, queue.Topic, queue.BrokerName);
+        else _pause = session.Settings.PersistInterval;
     }
 }

@@ -8,54 +8,24 @@ namespace RocketAspire.Client.Consuming;
 /// <summary>
 /// Computes which queues are assigned to this member: every 20 s, and immediately after a change of the group or the routes.
 /// </summary>
-internal sealed class Rebalancer : IAsyncDisposable
+/// <param name="claims">Null: the member never locks queues.</param>
+internal sealed class Rebalancer(
+    ConsumerSession session, RebalanceSettings settings, DuplicateIdWatch duplicateIds, QueueClaims? claims, ILogger logger)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly RocketMQClient _client;
-    private readonly RebalanceSettings _settings;
-    private readonly Func<IReadOnlyCollection<SubscriptionData>> _subscriptions;
-    private readonly AssignedQueues _queues;
-    private readonly ConsumerGroupCalls _calls;
-    private readonly DuplicateIdWatch _duplicateIds;
-    private readonly SubscriptionWatch _subscriptionWatch;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
+    private readonly RocketMQClient _client = session.Client;
+    private readonly AssignedQueues _queues = session.Queues;
+    private readonly ConsumerGroupCalls _calls = session.Calls;
+    private readonly SubscriptionWatch _subscriptionWatch = new(session, logger);
+    private readonly WakeableLoop _loop = new("rebalancing queues", session.Client.Time, logger);
     private IReadOnlyList<string> _members = [];
     private int _failedRounds;
     private long _closedAt;
 
     // Topics that were logged as missing. Only the loop accesses it.
     private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
-
-    public Rebalancer(
-        RocketMQClient client,
-        RebalanceSettings settings,
-        Func<IReadOnlyCollection<SubscriptionData>> subscriptions,
-        AssignedQueues queues,
-        ConsumerGroupCalls calls,
-        DuplicateIdWatch duplicateIds,
-        ILogger logger
-    )
-    {
-        _client = client;
-        _settings = settings;
-        _subscriptions = subscriptions;
-        _queues = queues;
-        _calls = calls;
-        _duplicateIds = duplicateIds;
-        _subscriptionWatch = new SubscriptionWatch(calls, client.ClientId, subscriptions, logger);
-        _logger = logger;
-        _loop = new WakeableLoop("rebalancing queues", RoundAsync, client.Time, logger);
-    }
-
-    public required TailWatches Tails { get; init; }
-
-    /// <summary>Null: the member never locks queues.</summary>
-    public required QueueClaims? Claims { get; init; }
-
-    /// <inheritdoc cref="GroupSession.IsConcernedBy"/>
-    public required Func<string?, bool> IsConcernedBy { get; init; }
 
     public SettledTopics Settled { get; } = new();
 
@@ -66,7 +36,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     {
         _client.Routes.Changed += OnRouteChanged;
         _client.Connection.ConnectionClosed += OnConnectionClosed;
-        _loop.Start(TimeSpan.Zero);
+        _loop.Start(RoundAsync, TimeSpan.Zero);
     }
 
     public void Wake() => _loop.Wake();
@@ -81,7 +51,7 @@ internal sealed class Rebalancer : IAsyncDisposable
 
     private void OnRouteChanged(string? topic)
     {
-        if (IsConcernedBy(topic)) _loop.Wake();
+        if (session.IsConcernedBy(topic)) _loop.Wake();
     }
 
     /// <summary>
@@ -98,21 +68,21 @@ internal sealed class Rebalancer : IAsyncDisposable
         var complete = true;
         // Their queues are fetched with the former filter.
         foreach (var topic in Settled.TakeChanged()) await _queues.SetAsync(topic, [], cancellationToken).ConfigureAwait(false);
-        var topics = _subscriptions().Select(static subscription => subscription.Topic).ToHashSet(StringComparer.Ordinal);
+        var topics = session.Subscriptions.Select(static subscription => subscription.Topic).ToHashSet(StringComparer.Ordinal);
         foreach (var topic in topics) complete &= await RebalanceAsync(topic, cancellationToken).ConfigureAwait(false);
         foreach (var topic in _queues.Topics.Where(topic => !topics.Contains(topic)).ToList())
             await _queues.SetAsync(topic, [], cancellationToken).ConfigureAwait(false);
         Settled.EndRound();
-        if (complete && _settings.Model == MessageModel.Clustering)
+        if (complete && settings.Model == MessageModel.Clustering)
         {
-            await _duplicateIds.CheckAsync(cancellationToken).ConfigureAwait(false);
+            await duplicateIds.CheckAsync(cancellationToken).ConfigureAwait(false);
             await _subscriptionWatch.CheckAsync(_members, cancellationToken).ConfigureAwait(false);
         }
 
         _failedRounds = complete ? 0 : Math.Min(_failedRounds + 1, 5);
         // The delay grows while a topic is missing.
         var pause = RetryDelay * _failedRounds;
-        return !complete && pause < _settings.Interval ? pause : _settings.Interval;
+        return !complete && pause < settings.Interval ? pause : settings.Interval;
     }
 
     /// <summary>False: the members or some queues aren't available yet.</summary>
@@ -130,13 +100,13 @@ internal sealed class Rebalancer : IAsyncDisposable
             return false;
         }
 
-        if (queues is null || _settings.Model == MessageModel.Broadcasting) _client.FailureLog.Ended(work);
+        if (queues is null || settings.Model == MessageModel.Broadcasting) _client.FailureLog.Ended(work);
         if (queues is null)
         {
             // Logs only from the second round on, because the first message may be creating the topic. The broker creates the retry topic
             // at the first heartbeat.
             if (_failedRounds > 0 && !topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal) && _missing.Add(topic))
-                Log.TopicMissing(_logger, topic);
+                Log.TopicMissing(logger, topic);
             // A deleted topic has no queues to read.
             await _queues.SetAsync(topic, [], cancellationToken).ConfigureAwait(false);
             // The group reads a topic that is created later from its first message.
@@ -146,7 +116,7 @@ internal sealed class Rebalancer : IAsyncDisposable
 
         _missing.Remove(topic);
         await _queues.Order.TryLearnAsync(queues.Readable).WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (_settings.Model == MessageModel.Broadcasting)
+        if (settings.Model == MessageModel.Broadcasting)
         {
             if (!await _queues.SetAsync(topic, queues.Readable, cancellationToken).ConfigureAwait(false)) return false;
             Settled.Add(topic);
@@ -173,9 +143,9 @@ internal sealed class Rebalancer : IAsyncDisposable
         // A broker may list a member once per connection. Duplicates would assign some queues to no member.
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var isMember = members.Contains(_client.ClientId);
-        var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
+        var mine = isMember ? settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
         var reread = isMember
-            ? await Tails.ToRereadAsync(queues.Readable, mine, _queues.Find, cancellationToken).ConfigureAwait(false)
+            ? await session.Tails.ToRereadAsync(queues.Readable, mine, _queues.Find, cancellationToken).ConfigureAwait(false)
             : [];
         var hasAll = await TakeAsync(topic, mine, reread, cancellationToken).ConfigureAwait(false);
         if (!hasAll || !isMember) return false;
@@ -188,10 +158,10 @@ internal sealed class Rebalancer : IAsyncDisposable
         string topic, IReadOnlyCollection<MessageQueue> own, IReadOnlyCollection<MessageQueue> reread, CancellationToken cancellationToken)
     {
         var work = $"taking over queues of {topic} in group {_calls.Group}";
-        var unclaimed = own.Where(queue => Claims?.IsClaimed(queue) != true).ToList();
+        var unclaimed = own.Where(queue => claims?.IsClaimed(queue) != true).ToList();
         var hasAll = await _queues.SetAsync(topic, unclaimed, reread, cancellationToken).ConfigureAwait(false);
-        if (Claims is not null && _queues.Order.IsOrdered)
-            await Claims.SetAsync(topic, [.. reread.Where(queue => _queues.Find(queue) is null)], cancellationToken).ConfigureAwait(false);
+        if (claims is not null && _queues.Order.IsOrdered)
+            await claims.SetAsync(topic, [.. reread.Where(queue => _queues.Find(queue) is null)], cancellationToken).ConfigureAwait(false);
         if (hasAll) _client.FailureLog.Ended(work);
         else _client.FailureLog.Failed(work, "their last owner hasn't released them. The lock of a killed member ends within a minute");
         return hasAll;

@@ -10,6 +10,8 @@ namespace RocketAspire.Client.Consuming;
 /// </remarks>
 internal sealed class RetryDelays(RocketMQClient client)
 {
+    private const int LongestPauseSeconds = 30;
+
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
     private readonly BrokerAnswers<bool> _timers = new(client.Time, queue => AskForTimersAsync(client, queue));
@@ -73,4 +75,8 @@ internal sealed class RetryDelays(RocketMQClient client)
 
     private static string MasterOf(RocketMQClient client, MessageQueue queue) =>
         client.Routes.MasterOf(queue.BrokerName) ?? throw new RocketMQBrokerNotFoundException(queue.BrokerName);
+
+    /// <summary>The pause before a member retries a message itself. It doubles from one second on.</summary>
+    /// <param name="retries">How often the message had come again before this failure.</param>
+    public static TimeSpan GrowingPause(int retries) => TimeSpan.FromSeconds(Math.Min(Math.Pow(2, retries), LongestPauseSeconds));
 }

@@ -24,7 +24,7 @@ internal sealed class RetryOutlook(RocketMQClient client, RocketMQConsumerOption
             ? BroadcastResultPolicy.LimitOf(options)
             : await SoonAsync(_limit.KnownAsync(message.Queue)).ConfigureAwait(false);
         if (retries >= limit) return UsedUp(limit);
-        if (IsBroadcast) return $"retry {retries + 1} of {limit} follows in {(int)GrowingPause.After(retries).TotalSeconds} s";
+        if (IsBroadcast) return $"retry {retries + 1} of {limit} follows in {(int)RetryDelays.GrowingPause(retries).TotalSeconds} s";
 
         var delay = DefaultDelays[Math.Min(SendBack.FirstRetryLevel + retries, DefaultDelays.Length) - 1];
         var most = limit is null ? $"the group's limit ({RetryLimit.Default} by default)" : $"{limit}";

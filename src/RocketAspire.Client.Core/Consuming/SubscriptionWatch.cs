@@ -8,8 +8,7 @@ namespace RocketAspire.Client.Consuming;
 /// messages that only the other one subscribes to. Each member checks its successor in the member list when that one changes, so two
 /// members detect each difference.
 /// </summary>
-internal sealed class SubscriptionWatch(
-    ConsumerGroupCalls calls, string clientId, Func<IReadOnlyCollection<SubscriptionData>> own, ILogger logger)
+internal sealed class SubscriptionWatch(GroupSession session, ILogger logger)
 {
     // An account may lack the permission to ask, and each refusal is an entry in the broker's audit log.
     private const int MostAttempts = 3;
@@ -23,16 +22,16 @@ internal sealed class SubscriptionWatch(
     /// <param name="members">The ids of all members, sorted.</param>
     public async ValueTask CheckAsync(IReadOnlyList<string> members, CancellationToken cancellationToken)
     {
-        var place = members.ToList().IndexOf(clientId);
+        var place = members.ToList().IndexOf(session.Client.ClientId);
         if (place < 0 || members.Count < 2) return;
         var next = members[(place + 1) % members.Count];
         if (next != _next) (_next, _attemptsLeft) = (next, MostAttempts);
         if (_attemptsLeft == 0) return;
         _attemptsLeft--;
-        if (await calls.RunningInfoAsync(next, cancellationToken).ConfigureAwait(false) is not { } info) return;
+        if (await session.Calls.RunningInfoAsync(next, cancellationToken).ConfigureAwait(false) is not { } info) return;
         _attemptsLeft = 0;
-        if (Difference(own(), info.Subscriptions, OnlySharedTopics) is { } difference)
-            Log.SubscriptionsDiffer(logger, calls.Group, clientId, next, difference);
+        if (Difference(session.Subscriptions, info.Subscriptions, OnlySharedTopics) is { } difference)
+            Log.SubscriptionsDiffer(logger, session.Calls.Group, session.Client.ClientId, next, difference);
     }
 
     /// <summary>Describes the first difference; null when the subscriptions are equal.</summary>

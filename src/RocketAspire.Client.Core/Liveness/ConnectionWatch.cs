@@ -24,7 +24,9 @@ namespace RocketAspire.Client.Liveness;
 /// time, or at once in ordered queues from RocketMQ 5.1.1 on.
 /// </para>
 /// </remarks>
-internal sealed class ConnectionWatch : IAsyncDisposable
+internal sealed class ConnectionWatch(
+    RemotingClient remoting, RocketMQClientOptions options, Func<RemotingCommand, RemotingCommand> inNamespace, ILogger logger)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -39,25 +41,13 @@ internal sealed class ConnectionWatch : IAsyncDisposable
     private static readonly TimeSpan HealthWait = TimeSpan.FromMilliseconds(300);
 
     private readonly ConcurrentDictionary<string, Node> _nodes = new(StringComparer.Ordinal);
-    private readonly RemotingClient _remoting;
-    private readonly RocketMQClientOptions _options;
-    private readonly Func<RemotingCommand, RemotingCommand> _inNamespace;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
-
-    public ConnectionWatch(
-        RemotingClient remoting, RocketMQClientOptions options, Func<RemotingCommand, RemotingCommand> inNamespace, ILogger logger)
-    {
-        (_remoting, _options, _inNamespace, _time, _logger) = (remoting, options, inNamespace, options.Time, logger);
-        _loop = new WakeableLoop("checking connections", RoundAsync, _time, logger);
-        _loop.Start(Interval);
-    }
+    private readonly TimeProvider _time = options.Time;
+    private readonly WakeableLoop _loop = new("checking connections", options.Time, logger);
 
     /// <summary>Raised with the address of a node that accepts connections and answers on none.</summary>
     public event Action<string>? NodeSilent;
 
-    private TimeSpan Limit => _options.RequestTimeout > Grace ? _options.RequestTimeout : Grace;
+    private TimeSpan Limit => options.RequestTimeout > Grace ? options.RequestTimeout : Grace;
 
     /// <summary>
     /// Probes a node, and returns why it doesn't answer, or null. Only the first call waits for a silent node; later ones return the
@@ -85,6 +75,8 @@ internal sealed class ConnectionWatch : IAsyncDisposable
         }
     }
 
+    public void Start() => _loop.Start(RoundAsync, Interval);
+
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     private Node NodeOf(string address) => _nodes.GetOrAdd(address, static _ => new Node());
@@ -93,7 +85,7 @@ internal sealed class ConnectionWatch : IAsyncDisposable
     {
         try
         {
-            return await ProbeAsync(await _remoting.ConnectAsync(address, Limit, CancellationToken.None).ConfigureAwait(false))
+            return await ProbeAsync(await remoting.ConnectAsync(address, Limit, CancellationToken.None).ConfigureAwait(false))
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is RemotingConnectException or ObjectDisposedException)
@@ -104,7 +96,7 @@ internal sealed class ConnectionWatch : IAsyncDisposable
 
     private Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
     {
-        foreach (var (connection, wasUsed) in _remoting.TakeUsage())
+        foreach (var (connection, wasUsed) in remoting.TakeUsage())
         {
             var node = NodeOf(connection.PeerAddress);
             if (wasUsed || (node.Probing.IsCompleted && connection.Busy > 0)) node.UsedAt = _time.GetTimestamp();
@@ -142,7 +134,7 @@ internal sealed class ConnectionWatch : IAsyncDisposable
             if (!connection.IsOpen || connection.HasUnreadData || connection.LastHeard != heard) return;
             var silenceMs = (long)_time.GetElapsedTime(heard).TotalMilliseconds;
             connection.Close($"nothing has arrived for {silenceMs} ms", null);
-            LivenessLog.ConnectionDead(_logger, address, silenceMs);
+            Log.ConnectionDead(logger, address, silenceMs);
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
@@ -156,7 +148,7 @@ internal sealed class ConnectionWatch : IAsyncDisposable
         RemotingConnection? spare = null;
         try
         {
-            spare = await _remoting.OpenSpareAsync(address).ConfigureAwait(false);
+            spare = await remoting.OpenSpareAsync(address).ConfigureAwait(false);
             return await ProbeAsync(spare).ConfigureAwait(false) is not null && spare.IsOpen;
         }
         catch (RemotingConnectException)
@@ -177,12 +169,12 @@ internal sealed class ConnectionWatch : IAsyncDisposable
     private async Task<string?> ProbeAsync(RemotingConnection connection)
     {
         var node = NodeOf(connection.PeerAddress);
-        var request = !node.AnswersAnyRequest && _options.NameServers.Contains(connection.PeerAddress)
+        var request = !node.AnswersAnyRequest && options.NameServers.Contains(connection.PeerAddress)
             ? RouteCache.RouteRequest(TopicNames.SystemDefault)
             : RemotingCommand.CreateRequest(RequestCode.CheckClientConfig, body: "{}"u8.ToArray());
         try
         {
-            var answer = await connection.InvokeAsync(_inNamespace(request), Limit, CancellationToken.None).ConfigureAwait(false);
+            var answer = await connection.InvokeAsync(inNamespace(request), Limit, CancellationToken.None).ConfigureAwait(false);
             node.AnswersAnyRequest |= answer.Version >= RocketMQVersion.V5_0_0 || RefusedCodes.AreAboutAccount(answer.Code, answer.Remark);
             return null;
         }

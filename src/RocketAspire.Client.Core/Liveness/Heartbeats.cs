@@ -13,19 +13,15 @@ namespace RocketAspire.Client.Liveness;
 /// Registers this client's groups at the brokers of the known routes: every 30 s, after a change of brokers, and immediately after
 /// a lost connection, because the broker then removes the client. Only consumers register at slaves, because only they read there.
 /// </summary>
-internal sealed class Heartbeats : IAsyncDisposable
+internal sealed class Heartbeats(RocketMQConnection connection, TopicRoutes routes, ClientGroups groups, string clientId, ILogger logger)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     // Longer than the time between two failed heartbeats in the first minutes of an outage.
     private static readonly TimeSpan RecentTime = TimeSpan.FromSeconds(10);
 
-    private readonly RocketMQConnection _connection;
-    private readonly TopicRoutes _routes;
-    private readonly ClientGroups _groups;
-    private readonly string _clientId;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
+    private readonly WakeableLoop _loop = new("sending heartbeats", connection.Options.Time, logger);
     private readonly CancellationTokenSource _disposal = new();
     private readonly Lock _gate = new();
 
@@ -41,25 +37,19 @@ internal sealed class Heartbeats : IAsyncDisposable
     // Masters that no route names, by the producer group that registers there.
     private readonly ConcurrentDictionary<string, IReadOnlyList<string>> _otherMasters = new(StringComparer.Ordinal);
 
-    public Heartbeats(RocketMQConnection connection, TopicRoutes routes, ClientGroups groups, string clientId, ILogger logger)
-    {
-        _connection = connection;
-        _routes = routes;
-        _groups = groups;
-        _clientId = clientId;
-        _logger = logger;
-        _loop = new WakeableLoop("sending heartbeats", SendAsync, connection.Options.Time, logger);
-        routes.Changed += OnRouteChanged;
-        connection.ConnectionClosed += OnLost;
-        connection.Watch.NodeSilent += OnLost;
-        _loop.Start(connection.Options.HeartbeatInterval);
-    }
-
     /// <summary>Raised with a broker group's name after each heartbeat to its master: true when the master answered.</summary>
     /// <remarks>A proxy answers heartbeats itself, so its answer says nothing about the brokers behind it.</remarks>
     public event Action<string, bool>? HeartbeatCompleted;
 
     public RunningHeartbeats Running { get; } = new();
+
+    public void Start()
+    {
+        routes.Changed += OnRouteChanged;
+        connection.ConnectionClosed += OnLost;
+        connection.Watch.NodeSilent += OnLost;
+        _loop.Start(SendAsync, connection.Options.HeartbeatInterval);
+    }
 
     public void SendSoon() => _loop.Wake();
 
@@ -68,13 +58,13 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     /// <summary>A request to this node would probably wait for its whole timeout.</summary>
     public bool HasJustTimedOut(string address) =>
-        _timedOutAt.TryGetValue(address, out var at) && _connection.Options.Time.GetElapsedTime(at) < RecentTime;
+        _timedOutAt.TryGetValue(address, out var at) && connection.Options.Time.GetElapsedTime(at) < RecentTime;
 
     /// <summary>After another request's timeout, further topics and groups don't wait for the node until it answers a heartbeat.</summary>
     public void NoteFailure(Exception failure)
     {
         if (failure is not RemotingTimeoutException { Address: var address }) return;
-        _timedOutAt[address] = _connection.Options.Time.GetTimestamp();
+        _timedOutAt[address] = connection.Options.Time.GetTimestamp();
         _loop.Wake();
     }
 
@@ -84,7 +74,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// </summary>
     public Task AnnounceAsync(string consumerGroup, CancellationToken cancellationToken)
     {
-        if (_groups.Consumer(consumerGroup) is null) return Task.CompletedTask;
+        if (groups.Consumer(consumerGroup) is null) return Task.CompletedTask;
         var targets = Targets().ToList();
         var hasTimeouts = targets.RemoveAll(HasJustTimedOut) > 0;
         if (targets.Count == 0) return SendAsync(cancellationToken);
@@ -112,7 +102,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// </summary>
     public async Task<TimeSpan> SendAsync(CancellationToken cancellationToken)
     {
-        if (_groups.IsEmpty) return _connection.Options.HeartbeatInterval;
+        if (groups.IsEmpty) return connection.Options.HeartbeatInterval;
         var targets = Targets().ToList();
         await Task.WhenAll(targets.Select(address => SendToAsync(address))).WaitAsync(cancellationToken).ConfigureAwait(false);
         foreach (var address in _silentSince.Keys.Union(_timedOutAt.Keys).Union(_refusals.Keys).Except(targets))
@@ -120,19 +110,19 @@ internal sealed class Heartbeats : IAsyncDisposable
             _silentSince.TryRemove(address, out _);
             _timedOutAt.TryRemove(address, out _);
             _refusals.TryRemove(address, out _);
-            _connection.FailureLog.Ended(FailureLog.Reaching(address));
+            connection.FailureLog.Ended(FailureLog.Reaching(address));
         }
 
-        if (_silentSince.Values is not { Count: > 0 } silent) return _connection.Options.HeartbeatInterval;
-        _routes.RefreshSoon();
+        if (_silentSince.Values is not { Count: > 0 } silent) return connection.Options.HeartbeatInterval;
+        routes.RefreshSoon();
         return silent.Min(NextTry);
     }
 
     /// <summary>The delay grows with the time that a broker has not answered.</summary>
     private TimeSpan NextTry(long silentSince)
     {
-        var usual = _connection.Options.HeartbeatInterval;
-        var pause = AbsentBrokerGroups.RetryDelay(_connection.Options.Time.GetElapsedTime(silentSince), usual);
+        var usual = connection.Options.HeartbeatInterval;
+        var pause = AbsentBrokerGroups.RetryDelay(connection.Options.Time.GetElapsedTime(silentSince), usual);
         return pause >= RetryDelay ? pause : RetryDelay < usual ? RetryDelay : usual;
     }
 
@@ -143,7 +133,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// </remarks>
     public async Task UnregisterAsync(string? producerGroup, string? consumerGroup, CancellationToken cancellationToken)
     {
-        var header = new UnregisterClientRequestHeader(_clientId, producerGroup, consumerGroup);
+        var header = new UnregisterClientRequestHeader(clientId, producerGroup, consumerGroup);
         await Task.WhenAll(Targets(consumerGroup is not null).Select(async address =>
         {
             // A producer has no share of the queues, so it needn't wait.
@@ -158,20 +148,20 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _connection.ConnectionClosed -= OnLost;
-        _connection.Watch.NodeSilent -= OnLost;
-        _routes.Changed -= OnRouteChanged;
+        connection.ConnectionClosed -= OnLost;
+        connection.Watch.NodeSilent -= OnLost;
+        routes.Changed -= OnRouteChanged;
         await _loop.DisposeAsync().ConfigureAwait(false);
         await _disposal.CancelAsync().ConfigureAwait(false);
     }
 
     private async Task UnregisterAsync(string address, UnregisterClientRequestHeader header, CancellationToken cancellationToken)
     {
-        var began = _connection.Options.Time.GetTimestamp();
+        var began = connection.Options.Time.GetTimestamp();
         try
         {
             var request = RemotingCommand.CreateRequest(RequestCode.UnregisterClient, header.ToExtFields());
-            await _connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+            await connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
             if (HasJoinedAgain(header.ConsumerGroup)) await SendToAsync(address).ConfigureAwait(false);
         }
         catch (Exception e) when (Failures.IsTransport(e) || e is OperationCanceledException or ObjectDisposedException)
@@ -183,20 +173,20 @@ internal sealed class Heartbeats : IAsyncDisposable
     }
 
     /// <summary>The client got a new member of the group while the unregistration ran in the background.</summary>
-    private bool HasJoinedAgain(string? consumerGroup) => consumerGroup is not null && _groups.Consumer(consumerGroup) is not null;
+    private bool HasJoinedAgain(string? consumerGroup) => consumerGroup is not null && groups.Consumer(consumerGroup) is not null;
 
     /// <summary>A connection attempt can time out too, while a refused one fails at once.</summary>
     private void NoteIfTimedOut(string address, Exception failure, long began)
     {
-        var time = _connection.Options.Time;
+        var time = connection.Options.Time;
         if (failure is RemotingTimeoutException || time.GetElapsedTime(began) >= RetryDelay) _timedOutAt[address] = time.GetTimestamp();
     }
 
     /// <summary>The addresses to notify, each once: behind a proxy all brokers have the same one.</summary>
     private IEnumerable<string> Targets(bool? alsoSlaves = null)
     {
-        var all = alsoSlaves ?? _groups.HasConsumers;
-        return _routes.Brokers.Values
+        var all = alsoSlaves ?? groups.HasConsumers;
+        return routes.Brokers.Values
             .SelectMany(broker => broker.BrokerAddrs.Where(node => all || node.Key == BrokerData.MasterId)
                 .Select(static node => node.Value))
             .Union(_otherMasters.Values.SelectMany(static masters => masters), StringComparer.Ordinal);
@@ -207,15 +197,15 @@ internal sealed class Heartbeats : IAsyncDisposable
     private async Task SendToAsync(string address, string? only = null)
     {
         using var running = Running.Begin(address);
-        var time = _connection.Options.Time;
+        var time = connection.Options.Time;
         var began = time.GetTimestamp();
         try
         {
-            var groups = only is null ? _groups.Describe(_clientId) : _groups.Describe(_clientId, only);
-            NoteRefusals(address, only, await RegisterAsync(address, groups, _disposal.Token).ConfigureAwait(false));
+            var heartbeat = only is null ? groups.Describe(clientId) : groups.Describe(clientId, only);
+            NoteRefusals(address, only, await RegisterAsync(address, heartbeat, _disposal.Token).ConfigureAwait(false));
             // The loop must go on trying until the node has all groups.
             if (only is not null) return;
-            _connection.FailureLog.Ended(FailureLog.Reaching(address));
+            connection.FailureLog.Ended(FailureLog.Reaching(address));
             _silentSince.TryRemove(address, out _);
             _timedOutAt.TryRemove(address, out _);
             Report(address, answered: true);
@@ -226,7 +216,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {
-            _connection.FailureLog.Failed(FailureLog.Reaching(address), e);
+            connection.FailureLog.Failed(FailureLog.Reaching(address), e);
             NoteIfTimedOut(address, e, began);
             // A consumer may have sent this heartbeat, and only the loop repeats it.
             if (_silentSince.TryAdd(address, time.GetTimestamp())) _loop.Wake();
@@ -240,10 +230,10 @@ internal sealed class Heartbeats : IAsyncDisposable
         {
             var known = _refusals.GetValueOrDefault(address) ?? [];
             foreach (var refusal in refusals.Where(refusal => !known.Exists(refusal.IsSame)))
-                Log.HeartbeatRefused(_logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
+                Log.HeartbeatRefused(logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
             List<Refusal> present = [.. refusals, .. known.Where(WasOmitted)];
             foreach (var former in known.Where(former => !present.Exists(refusal => refusal.Group == former.Group)))
-                LivenessLog.RefusalEnded(_logger, address, former.Group);
+                Log.RefusalEnded(logger, address, former.Group);
             _refusals[address] = present;
         }
 
@@ -251,15 +241,15 @@ internal sealed class Heartbeats : IAsyncDisposable
     }
 
     /// <summary>A broker refuses a heartbeat as a whole when it refuses one of its groups. Then each group sends its own.</summary>
-    private async Task<List<Refusal>> RegisterAsync(string address, HeartbeatData groups, CancellationToken cancellationToken)
+    private async Task<List<Refusal>> RegisterAsync(string address, HeartbeatData heartbeat, CancellationToken cancellationToken)
     {
-        var request = RemotingCommand.CreateRequest(RequestCode.HeartBeat, body: groups.Encode());
-        var answer = await _connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+        var request = RemotingCommand.CreateRequest(RequestCode.HeartBeat, body: heartbeat.Encode());
+        var answer = await connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
         if (answer.Code == ResponseCode.Success) return [];
         List<HeartbeatData> parts =
         [
-            .. groups.Producers.Select(producer => groups with { Producers = [producer], Consumers = [] }),
-            .. groups.Consumers.Select(consumer => groups with { Producers = [], Consumers = [consumer] }),
+            .. heartbeat.Producers.Select(producer => heartbeat with { Producers = [producer], Consumers = [] }),
+            .. heartbeat.Consumers.Select(consumer => heartbeat with { Producers = [], Consumers = [consumer] }),
         ];
         if (parts.Count != 1)
         {
@@ -268,13 +258,13 @@ internal sealed class Heartbeats : IAsyncDisposable
         }
 
         var reason = new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
-        return [groups.Consumers is [var only] ? new(only.GroupName, true, reason) : new(groups.Producers[0], false, reason)];
+        return [heartbeat.Consumers is [var only] ? new(only.GroupName, true, reason) : new(heartbeat.Producers[0], false, reason)];
     }
 
     /// <summary>Reports the state of a master that has this address for itself.</summary>
     private void Report(string address, bool answered)
     {
-        if (_routes.Brokers.Values.Where(broker => broker.MasterAddress == address).ToList() is [var only])
+        if (routes.Brokers.Values.Where(broker => broker.MasterAddress == address).ToList() is [var only])
             HeartbeatCompleted?.Invoke(only.BrokerName, answered);
     }
 
@@ -289,7 +279,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         if (_silentSince.ContainsKey(address) || !Targets(alsoSlaves: true).Contains(address)) return;
         // The broker may be restarting. Its former latency becomes irrelevant once it answers.
         Report(address, answered: false);
-        _routes.RefreshSoon();
+        routes.RefreshSoon();
         _loop.Wake();
     }
 

@@ -13,7 +13,10 @@ namespace RocketAspire.Client.Liveness;
 /// before their timeout.
 /// </summary>
 /// <remarks>The heartbeat follows 0.5 s of silence for a send and 5 s for a pull, and may take 1 s.</remarks>
-internal sealed class SilentBrokerWatch : IAsyncDisposable
+/// <param name="routes">The routes, which show whether another broker has replaced a silent one.</param>
+/// <param name="heartbeat">Creates a heartbeat's body.</param>
+internal sealed class SilentBrokerWatch(
+    RocketMQConnection connection, TopicRoutes routes, Func<byte[]> heartbeat, RunningHeartbeats running, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan SendSilence = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PullSilence = TimeSpan.FromSeconds(5);
@@ -21,14 +24,9 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShortestDelay = TimeSpan.FromMilliseconds(50);
 
-    private readonly RocketMQConnection _connection;
-    private readonly TopicRoutes _routes;
-    private readonly Func<byte[]> _heartbeat;
-    private readonly RunningHeartbeats _running;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
-    private readonly long _sendSilenceTicks;
+    private readonly TimeProvider _time = connection.Options.Time;
+    private readonly WakeableLoop _loop = new("checking for silent brokers", connection.Options.Time, logger);
+    private readonly long _sendSilenceTicks = (long)(SendSilence.TotalSeconds * connection.Options.Time.TimestampFrequency);
 
     // The next check of the loop, as a timestamp of GetTimestamp.
     private long _next = long.MaxValue;
@@ -37,21 +35,7 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     // Brokers whose heartbeat timed out while this process may have been suspended.
     private readonly ConcurrentDictionary<string, bool> _suspected = new(StringComparer.Ordinal);
 
-    /// <param name="routes">The routes, which show whether another broker has replaced a silent one.</param>
-    /// <param name="heartbeat">Creates a heartbeat's body.</param>
-    public SilentBrokerWatch(
-        RocketMQConnection connection, TopicRoutes routes, Func<byte[]> heartbeat, RunningHeartbeats running, ILogger logger)
-    {
-        _connection = connection;
-        _routes = routes;
-        _heartbeat = heartbeat;
-        _running = running;
-        _time = connection.Options.Time;
-        _logger = logger;
-        _sendSilenceTicks = (long)(SendSilence.TotalSeconds * _time.TimestampFrequency);
-        _loop = new WakeableLoop("checking for silent brokers", CheckAsync, _time, logger);
-        _loop.Start(Timeout.InfiniteTimeSpan);
-    }
+    public void Start() => _loop.Start(CheckAsync, Timeout.InfiniteTimeSpan);
 
     /// <summary>Returns the silence limit for a send that starts now.</summary>
     /// <param name="now">The current time as a timestamp of GetTimestamp.</param>
@@ -77,7 +61,7 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     {
         // Requests that start from here on wake the loop, because the following check may miss them.
         Volatile.Write(ref _next, long.MaxValue);
-        var (silent, again) = _connection.FindSilent();
+        var (silent, again) = connection.FindSilent();
         if (silent.Count > 0)
         {
             await Task.WhenAll(silent.Select(address => ProbeAsync(address, cancellationToken))).ConfigureAwait(false);
@@ -98,14 +82,14 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
 
     private async Task ProbeAsync(string address, CancellationToken cancellationToken)
     {
-        using var running = _running.Begin(address);
+        using var sent = running.Begin(address);
         var asked = _time.GetTimestamp();
         try
         {
-            await _connection
+            await connection
                 .AskExactlyAsync(
                     address,
-                    RemotingCommand.CreateRequest(RequestCode.HeartBeat, body: _heartbeat()),
+                    RemotingCommand.CreateRequest(RequestCode.HeartBeat, body: heartbeat()),
                     HeartbeatLimit,
                     cancellationToken
                 )
@@ -125,10 +109,10 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
         }
 
         _suspected.TryRemove(address, out _);
-        var replaced = !_routes.Brokers.Values.Any(broker =>
-            broker.MasterAddress is { } master && (master == address || _connection.SendAddress(master) == address)
+        var replaced = !routes.Brokers.Values.Any(broker =>
+            broker.MasterAddress is { } master && (master == address || connection.SendAddress(master) == address)
         );
-        if (!replaced) _routes.RefreshSoon();
-        if (_connection.GiveUp(address, replaced) is > 0 and var calls) Log.BrokerSilent(_logger, address, calls);
+        if (!replaced) routes.RefreshSoon();
+        if (connection.GiveUp(address, replaced) is > 0 and var calls) Log.BrokerSilent(logger, address, calls);
     }
 }

@@ -5,24 +5,16 @@ using RocketAspire.Client.Common;
 namespace RocketAspire.Client.Popping;
 
 /// <summary>Keeps a consumer's messages hidden from the group: it renews each lease when half of its time is over.</summary>
-internal sealed class LeaseKeeper
+internal sealed class LeaseKeeper(TimeSpan invisibleTime, TimeProvider time, ILogger logger)
 {
     private readonly ConcurrentDictionary<PopLease, bool> _leases = new();
-    private readonly TimeSpan _invisibleTime;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
-
-    public LeaseKeeper(TimeSpan invisibleTime, TimeProvider time, ILogger logger)
-    {
-        (_invisibleTime, _logger) = (invisibleTime, logger);
-        _loop = new WakeableLoop("renewing invisible times", RoundAsync, time, logger);
-    }
+    private readonly WakeableLoop _loop = new("renewing invisible times", time, logger);
 
     public IEnumerable<PopLease> All => _leases.Select(static pair => pair.Key);
 
-    private TimeSpan Interval => _invisibleTime / 8;
+    private TimeSpan Interval => invisibleTime / 8;
 
-    public void Start() => _loop.Start(Interval);
+    public void Start() => _loop.Start(RoundAsync, Interval);
 
     public void Add(PopLease lease) => _leases[lease] = true;
 
@@ -33,7 +25,7 @@ internal sealed class LeaseKeeper
     private Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
     {
         // The round waits for no renewal, so that a broker that hangs doesn't cost the leases of the others.
-        foreach (var lease in All.Where(lease => lease is { IsBusy: false, IsExpired: false } && lease.Left < _invisibleTime / 2))
+        foreach (var lease in All.Where(lease => lease is { IsBusy: false, IsExpired: false } && lease.Left < invisibleTime / 2))
             _ = RenewAsync(lease);
         return Task.FromResult(Interval);
     }
@@ -42,13 +34,13 @@ internal sealed class LeaseKeeper
     {
         try
         {
-            await lease.RenewAsync(_invisibleTime).ConfigureAwait(false);
+            await lease.RenewAsync(invisibleTime).ConfigureAwait(false);
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
             // The heartbeats report a broker that doesn't answer. Failures outside the cluster mean that the message was settled meanwhile.
-            if (Failures.IsTransport(e)) LivenessLog.AttemptFailed(_logger, "renewing an invisible time", e.Message);
-            else if (Failures.IsCluster(e)) PopLog.NotRenewed(_logger, lease.Message, e.Message);
+            if (Failures.IsTransport(e)) Log.AttemptFailed(logger, "renewing an invisible time", e.Message);
+            else if (Failures.IsCluster(e)) Log.NotRenewed(logger, lease.Message, e.Message);
         }
     }
 }

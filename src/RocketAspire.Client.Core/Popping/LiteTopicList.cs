@@ -7,6 +7,7 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -18,7 +19,7 @@ namespace RocketAspire.Client.Popping;
 /// The receiver gives back the messages of Lite topics that it doesn't subscribe to, except in a wildcard group. Without <c>Get</c> on the
 /// group, it knows only the Lite topics that it has left in its last 10,000 changes.
 /// </remarks>
-internal sealed class LiteTopicList
+internal sealed class LiteTopicList(PopSession session, string parent, IEnumerable<string> first, bool ownsClient, ILogger logger)
 {
     private const int MaxLeft = 10_000;
 
@@ -26,29 +27,17 @@ internal sealed class LiteTopicList
 
     // Brokers must receive the changes in their order.
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly PopSession _session;
-    private readonly string _parent;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _repeat;
-    private readonly GroupSettings _group;
+    private readonly WakeableLoop _repeat = new("repeating the subscriptions to Lite topics", session.Client.Time, logger);
+    private readonly GroupSettings _group = new(session.Client, session.Settings.Group);
     private readonly ConcurrentQueue<string> _left = new();
-    private ImmutableHashSet<string> _names;
+    private ImmutableHashSet<string> _names = [.. first.Select(Checked)];
 
     // A broker may deliver from this Lite topic before all brokers have confirmed the subscription.
     private volatile string? _adding;
     private volatile SubscriptionGroupConfig? _settings;
 
-    public LiteTopicList(PopSession session, string parent, IEnumerable<string> first, bool ownsClient, ILogger logger)
-    {
-        (_session, _parent, _logger) = (session, parent, logger);
-        _names = [.. first.Select(Checked)];
-        _group = new GroupSettings(session.Client, session.Settings.Group);
-        // A broker keeps one list for each client id.
-        ClientId = ownsClient ? session.Client.ClientId : $"{session.Client.ClientId}@{session.Settings.Group}";
-        _repeat = new WakeableLoop("repeating the subscriptions to Lite topics", RepeatAsync, session.Client.Time, logger);
-    }
-
-    public string ClientId { get; }
+    /// <summary>A broker keeps one list for each client id.</summary>
+    public string ClientId { get; } = ownsClient ? session.Client.ClientId : $"{session.Client.ClientId}@{session.Settings.Group}";
 
     public IReadOnlySet<string> Names => Volatile.Read(ref _names);
 
@@ -60,7 +49,7 @@ internal sealed class LiteTopicList
         // Only an addition takes Lite topics over from other members.
         await TellAsync(Names.Count > 0 ? LiteAction.PartialAdd : LiteAction.CompleteAdd, [.. Names], cancellationToken)
             .ConfigureAwait(false);
-        _repeat.Start(Interval);
+        _repeat.Start(RepeatAsync, Interval);
     }
 
     /// <summary>
@@ -109,7 +98,7 @@ internal sealed class LiteTopicList
     {
         NoteLeft(name);
         if (ImmutableInterlocked.Update(ref _names, names => names.Remove(name)))
-            PopLog.LiteTopicLost(_logger, _session.Settings.Group, name);
+            Log.LiteTopicLost(logger, session.Settings.Group, name);
     }
 
     public void RepeatSoon() => _repeat.Wake();
@@ -139,8 +128,8 @@ internal sealed class LiteTopicList
         message.LiteTopic is { } name && (name == _adding || Names.Contains(name));
 
     private async Task<IReadOnlyList<BrokerData>> BrokersAsync(CancellationToken cancellationToken) =>
-        (await _session.Client.Routes.GetAsync(_parent, cancellationToken).ConfigureAwait(false))?.Route.BrokerDatas
-        ?? throw new RocketMQTopicNotFoundException(_parent);
+        (await session.Client.Routes.GetAsync(parent, cancellationToken).ConfigureAwait(false))?.Route.BrokerDatas
+        ?? throw new RocketMQTopicNotFoundException(parent);
 
     /// <summary>Apache's broker checks the binding only in a pop. A client id without subscriptions gets no message from it.</summary>
     private async Task DemandBindingAsync(BrokerData broker, CancellationToken cancellationToken)
@@ -150,16 +139,16 @@ internal sealed class LiteTopicList
         var header = new PopLiteMessageRequestHeader
         {
             ClientId = ClientId + "@check",
-            ConsumerGroup = _session.Settings.Group,
-            Topic = _parent,
+            ConsumerGroup = session.Settings.Group,
+            Topic = parent,
             MaxMsgNum = 1,
-            InvisibleTime = (long)_session.InvisibleTime.TotalMilliseconds,
-            BornTime = new PopClock(_session.Client.Time).Now(TimeSpan.Zero),
+            InvisibleTime = (long)session.InvisibleTime.TotalMilliseconds,
+            BornTime = new PopClock(session.Client.Time).Now(TimeSpan.Zero),
         };
         try
         {
-            var request = _session.Request(Code, header.ToExtFields().For(broker.BrokerName));
-            var answer = await _session.Client.Connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+            var request = session.Request(Code, header.ToExtFields().For(broker.BrokerName));
+            var answer = await session.Client.Connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
             if (answer.Code == ResponseCode.InvalidParameter)
                 throw new RocketMQResponseException(address, Code, answer.Code, answer.Remark);
         }
@@ -171,27 +160,20 @@ internal sealed class LiteTopicList
 
     private async Task<TimeSpan> RepeatAsync(CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await TellAsync(LiteAction.CompleteAdd, [.. Names], cancellationToken).ConfigureAwait(false);
-            return Interval;
-        }
-        finally
-        {
-            _turn.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_turn, cancellationToken).ConfigureAwait(false);
+        await TellAsync(LiteAction.CompleteAdd, [.. Names], cancellationToken).ConfigureAwait(false);
+        return Interval;
     }
 
     /// <summary>Fails when a broker refuses the change or none answers. A broker that is away gets the next repetition.</summary>
     private async Task TellAsync(LiteAction action, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         var brokers = await BrokersAsync(cancellationToken).ConfigureAwait(false);
-        var body = new LiteSubscriptionsBody([new(action, ClientId, _session.Settings.Group, _parent, names)]).Encode();
+        var body = new LiteSubscriptionsBody([new(action, ClientId, session.Settings.Group, parent, names)]).Encode();
         var calls = brokers.Select(broker => (broker, Answer: Failures.Observed(TellAsync(broker, body, cancellationToken)))).ToList();
         // Each stopping receiver would wait for the same silent master.
         if (action == LiteAction.CompleteRemove)
-            calls.RemoveAll(call => _session.Client.Heartbeats.HasJustTimedOut(call.broker.MasterAddress ?? ""));
+            calls.RemoveAll(call => session.Client.Heartbeats.HasJustTimedOut(call.broker.MasterAddress ?? ""));
         var failures = await Task.WhenAll(calls.Select(static call => call.Answer)).ConfigureAwait(false);
         if (Array.Find(failures, static failure => failure is not null && !Failures.IsTransient(failure)) is { } refusal) throw refusal;
         if (!failures.Contains(null)) throw failures.FirstOrDefault() ?? new RocketMQBrokerNotFoundException(null);
@@ -203,7 +185,7 @@ internal sealed class LiteTopicList
         if (broker.MasterAddress is not { } address) return new RocketMQBrokerNotFoundException(broker.BrokerName);
         try
         {
-            var answer = await _session.Client.Connection.AskAsync(address, _session.Request(Code, new(), body), cancellationToken)
+            var answer = await session.Client.Connection.AskAsync(address, session.Request(Code, new(), body), cancellationToken)
                 .ConfigureAwait(false);
             return answer.Code == ResponseCode.Success ? null
                 : (Exception?)PopSupport.WhyNot(broker.BrokerName, Code, answer)

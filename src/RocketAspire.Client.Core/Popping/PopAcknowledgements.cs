@@ -49,7 +49,7 @@ internal sealed class PopAcknowledgements(PopSession session, ILogger logger)
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
-            PopLog.NotAcknowledged(logger, lease.Message, (e as RocketMQException)?.Explanation ?? e.Message);
+            Log.NotAcknowledged(logger, lease.Message, (e as RocketMQException)?.Explanation ?? e.Message);
         }
     }
 

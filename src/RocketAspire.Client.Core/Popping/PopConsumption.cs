@@ -27,11 +27,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
         _keeper = new LeaseKeeper(options.InvisibleTime, client.Time, logger);
         var sendBack = new SendBack(client, options.MaxReconsumeTimes, group, logger);
         _inbox = new PopInbox(_session, options, _keeper, sendBack, queue => _pool!.Offer(queue), () => Hung.Count);
-        _stalls = new("giving back messages that wait for a worker", _ =>
-        {
-            _inbox.GiveBackStalled();
-            return Task.FromResult(PopInbox.StallTime);
-        }, client.Time, logger);
+        _stalls = new("giving back messages that wait for a worker", client.Time, logger);
         _acknowledgements = new PopAcknowledgements(_session, logger);
         var policy = new PopResultPolicy(_session, options, _inbox, _acknowledgements, sendBack, logger);
         _pool = new(options, handler, policy, client.Time, logger, isOverloaded =>
@@ -50,7 +46,11 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
     public void Start()
     {
         _keeper.Start();
-        _stalls.Start(PopInbox.StallTime);
+        _stalls.Start(_ =>
+        {
+            _inbox.GiveBackStalled();
+            return Task.FromResult(PopInbox.StallTime);
+        }, PopInbox.StallTime);
         _pool.Start();
         _started.SetResult();
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -56,25 +57,18 @@ internal sealed class PopInbox(
     /// <summary>Waits for room, and reserves up to that many places. Sources get them in the order in which they ask.</summary>
     public async Task<int> ReserveAsync(int most, CancellationToken cancellationToken)
     {
-        await _line.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_line, cancellationToken).ConfigureAwait(false);
+        while (true)
         {
-            while (true)
+            var (changed, room) = (_changed.Next, Room);
+            if (room > 0)
             {
-                var (changed, room) = (_changed.Next, Room);
-                if (room > 0)
-                {
-                    var places = (int)Math.Min(room, most);
-                    Interlocked.Add(ref _reserved, places);
-                    return places;
-                }
-
-                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                var places = (int)Math.Min(room, most);
+                Interlocked.Add(ref _reserved, places);
+                return places;
             }
-        }
-        finally
-        {
-            _line.Release();
+
+            await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -2,6 +2,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -177,17 +178,10 @@ internal sealed class PopLease
     // No request is cancelled: the broker might carry it out, and its new receipt would be lost.
     private async Task InTurnAsync(Func<Task> request)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            if (_isSettled) throw new InvalidOperationException($"message {Message.MessageId} is already settled");
-            if (IsExpired) throw new RocketMQReceiptExpiredException(Message.MessageId);
-            await request().ConfigureAwait(false);
-        }
-        finally
-        {
-            _turn.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_turn).ConfigureAwait(false);
+        if (_isSettled) throw new InvalidOperationException($"message {Message.MessageId} is already settled");
+        if (IsExpired) throw new RocketMQReceiptExpiredException(Message.MessageId);
+        await request().ConfigureAwait(false);
     }
 
     /// <summary>Asks the master of the message's broker group, and its successor when it fails.</summary>

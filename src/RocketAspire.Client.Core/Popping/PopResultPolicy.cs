@@ -70,7 +70,7 @@ internal sealed class PopResultPolicy(
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
-            PopLog.NotAcknowledged(logger, lease.Message, (e as RocketMQException)?.Explanation ?? e.Message);
+            Log.NotAcknowledged(logger, lease.Message, (e as RocketMQException)?.Explanation ?? e.Message);
             if (lease.IsInOrder) queue.Abandon(lease);
         }
 

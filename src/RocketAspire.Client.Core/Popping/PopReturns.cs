@@ -49,7 +49,7 @@ internal sealed class PopReturns(ILogger logger)
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
-            PopLog.NotGivenBack(logger, lease.Message, e.Message);
+            Log.NotGivenBack(logger, lease.Message, e.Message);
         }
     }
 }

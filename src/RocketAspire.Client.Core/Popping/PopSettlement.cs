@@ -146,13 +146,13 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
         var passes = int.TryParse(message.Property(SystemProperties.Passes), CultureInfo.InvariantCulture, out var known) ? known : 0;
         if (passes >= MaxPasses)
         {
-            PopLog.NoSubscriber(logger, message, session.Settings.Group);
+            Log.NoSubscriber(logger, message, session.Settings.Group);
             var reason = $"no receiver of the group has taken the topic {message.Topic} and the tag {message.Tag ?? "(none)"}";
             await DeadLetterAsync(lease, reason).ConfigureAwait(false);
             return;
         }
 
-        if (passes == 0) PopLog.PassedOn(logger, session.Settings.Group, message, message.Topic);
+        if (passes == 0) Log.PassedOn(logger, session.Settings.Group, message, message.Topic);
         var delay = TimeSpan.FromSeconds(Math.Clamp(passes, 0, LongestPassSeconds));
         var isCopied = await _sendBack.TryCopyAsync(message, message.ReconsumeTimes, delay, passes: passes + 1).ConfigureAwait(false);
         lease.PutOff(TimeSpan.FromSeconds(1));
@@ -165,7 +165,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     private async ValueTask<bool> IsLimitHiddenAsync(PopLease lease)
     {
         if (!await Limit.IsHiddenAsync(lease.Message.Queue).ConfigureAwait(false)) return false;
-        if (Interlocked.Exchange(ref _hasWarned, 1) == 0) PopLog.LimitHidden(logger, session.Settings.Group, RetryLimit.Default);
+        if (Interlocked.Exchange(ref _hasWarned, 1) == 0) Log.LimitHidden(logger, session.Settings.Group, RetryLimit.Default);
         return true;
     }
 
@@ -181,6 +181,6 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     private async Task GiveUpAsync(PopLease lease, int retries)
     {
         await DeadLetterAsync(lease, $"the message has used up its {retries} retries").ConfigureAwait(false);
-        PopLog.RetriesUsedUp(logger, lease.Message, retries);
+        Log.RetriesUsedUp(logger, lease.Message, retries);
     }
 }

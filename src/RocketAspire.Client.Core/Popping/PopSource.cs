@@ -4,6 +4,7 @@ using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -116,7 +117,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// <param name="ofOneQueue">In order only: the other queues stay free for other members.</param>
     public async Task<List<PopLease>> PopAsync(int max, TimeSpan wait, int queueId = -1, bool ofOneQueue = false)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        using var turn = await SemaphoreTurn.TakeAsync(_turn).ConfigureAwait(false);
         try
         {
             // The start of a new group waits long for a broker that is down, and a stop waits for this pop.
@@ -148,10 +149,6 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             if (Failures.IsTransport(e)) _fitting = 1;
             Fail(e);
             return [];
-        }
-        finally
-        {
-            _turn.Release();
         }
     }
 

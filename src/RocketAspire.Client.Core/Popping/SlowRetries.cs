@@ -45,7 +45,7 @@ internal sealed class SlowRetries(PopSession session, ILogger logger)
             }
             catch (Exception e) when (PopLease.IsFailure(e) || e is InvalidDataException)
             {
-                if (Failures.IsCluster(e)) PopLog.RetriesWait(logger, lease.Message, e.Message);
+                if (Failures.IsCluster(e)) Log.RetriesWait(logger, lease.Message, e.Message);
                 if (!Failures.IsTransient(e) || lease.IsMoved) return;
                 delay += FailureDelay;
             }
@@ -59,7 +59,7 @@ internal sealed class SlowRetries(PopSession session, ILogger logger)
             && session.Settings.Fetch.Selects(wanted, lease.Message);
         if (!isSubscribed || await FindOriginalAsync(lease).ConfigureAwait(false) is not { } original)
         {
-            PopLog.RetriesWait(logger, lease.Message, "the broker finds no subscribed original of it from the last day");
+            Log.RetriesWait(logger, lease.Message, "the broker finds no subscribed original of it from the last day");
             return;
         }
 

@@ -64,8 +64,8 @@ internal sealed class TopicRoutes : IAsyncDisposable
         _creator = new TopicCreator(connection, _cache);
         Interval = connection.Options.RouteMaxAge;
         _allQueriedAt = _time.GetTimestamp();
-        _poll = new WakeableLoop(Work, PollAsync, _time, logger);
-        _poll.Start(Interval);
+        _poll = new WakeableLoop(Work, _time, logger);
+        _poll.Start(PollAsync, Interval);
     }
 
     /// <summary>Raised with the topic whose queues have changed. Null: brokers have changed, which concerns all topics.</summary>

@@ -13,7 +13,8 @@ namespace RocketAspire.Client.Sending;
 /// Registers a producer with a checker at every master, before it has sent anything. A broker checks a transaction only with a registered
 /// producer, and gives the message up after 15 checks. So a restarted service would lose messages that it committed before the restart.
 /// </summary>
-internal sealed class TransactionRegistration : IAsyncDisposable
+internal sealed class TransactionRegistration(RocketMQClient client, RocketMQProducerOptions options, string group, ILogger logger)
+    : IAsyncDisposable
 {
     private const string NoTopics = "the cluster doesn't list its brokers: name the topics of its transactions in TransactionTopics";
 
@@ -22,24 +23,14 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     private static readonly TimeSpan AnnouncementInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromSeconds(2);
 
-    private readonly RocketMQClient _client;
-    private readonly string _group;
-    private readonly bool _hasTopics;
-    private readonly ILogger _logger;
-    private readonly WakeableLoop _loop;
+    private readonly bool _hasTopics = options.TransactionTopics.Count > 0;
+    private readonly WakeableLoop _loop = new("registering for checks of transactions", client.Time, logger);
 
     // The topics with their namespace, and when the proxy last learned of each; null: not on this connection.
     private readonly ConcurrentDictionary<string, long?> _topics = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<string> _masters = [];
     private long _lastLoss;
     private bool _isComplete;
-
-    public TransactionRegistration(RocketMQClient client, RocketMQProducerOptions options, string group, ILogger logger)
-    {
-        (_client, _group, _hasTopics, _logger) = (client, group, options.TransactionTopics.Count > 0, logger);
-        foreach (var topic in options.TransactionTopics) Add(Namespaces.Wrap(options.Namespace, topic));
-        _loop = new WakeableLoop("registering for checks of transactions", RoundAsync, client.Time, logger);
-    }
 
     /// <summary>Why checks may not reach this producer, and what to do; null: no cause is known.</summary>
     public string? Problem { get; private set; }
@@ -48,8 +39,9 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     {
         // A build must not decide the transactions of the running service.
         if (BuildStep.IsRunning) return;
-        _client.Connection.ConnectionClosed += OnClosed;
-        _loop.Start(TimeSpan.Zero);
+        foreach (var topic in options.TransactionTopics) Add(Namespaces.Wrap(options.Namespace, topic));
+        client.Connection.ConnectionClosed += OnClosed;
+        _loop.Start(RoundAsync, TimeSpan.Zero);
     }
 
     /// <summary>Keeps the producer registered for a topic, including its namespace.</summary>
@@ -57,7 +49,7 @@ internal sealed class TransactionRegistration : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
-        _client.Connection.ConnectionClosed -= OnClosed;
+        client.Connection.ConnectionClosed -= OnClosed;
         return _loop.DisposeAsync();
     }
 
@@ -74,17 +66,17 @@ internal sealed class TransactionRegistration : IAsyncDisposable
             if (e is RocketMQException { IsTransient: false } refusal) Report(refusal.Explanation);
         }
 
-        if (!_isComplete && (wasComplete || Volatile.Read(ref _lastLoss) == 0)) Volatile.Write(ref _lastLoss, _client.Time.GetTimestamp());
+        if (!_isComplete && (wasComplete || Volatile.Read(ref _lastLoss) == 0)) Volatile.Write(ref _lastLoss, client.Time.GetTimestamp());
         // Name servers forget a lost master, so the rounds stay frequent for a while, to find it when it returns.
         return Volatile.Read(ref _lastLoss) is not 0 and var since
-            ? AbsentBrokerGroups.RetryDelay(_client.Time.GetElapsedTime(since), _client.Routes.Interval)
-            : _client.Routes.Interval;
+            ? AbsentBrokerGroups.RetryDelay(client.Time.GetElapsedTime(since), client.Routes.Interval)
+            : client.Routes.Interval;
     }
 
     /// <summary>False: a master or a topic is missing.</summary>
     private async Task<bool> RegisterAsync(CancellationToken cancellationToken)
     {
-        var (_, brokers) = await AllBrokers.AskAsync(_client.Connection, cancellationToken).ConfigureAwait(false);
+        var (_, brokers) = await AllBrokers.AskAsync(client.Connection, cancellationToken).ConfigureAwait(false);
         if (brokers is null) return await RegisterByTopicsAsync(cancellationToken).ConfigureAwait(false);
         Include(brokers);
         Report(null);
@@ -100,7 +92,7 @@ internal sealed class TransactionRegistration : IAsyncDisposable
         {
             try
             {
-                var route = (await _client.Routes.GetAsync(topic, cancellationToken).ConfigureAwait(false))?.Route;
+                var route = (await client.Routes.GetAsync(topic, cancellationToken).ConfigureAwait(false))?.Route;
                 brokers.AddRange(route?.BrokerDatas ?? []);
                 if (route is not null) await AnnounceAsync(topic, route, cancellationToken).ConfigureAwait(false);
                 else (isComplete, problem) = (false, $"no name server knows its topic {topic}: create it, or correct TransactionTopics");
@@ -128,37 +120,37 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     /// </remarks>
     private async Task AnnounceAsync(string topic, TopicRouteData route, CancellationToken cancellationToken)
     {
-        if (_topics[topic] is { } at && _client.Time.GetElapsedTime(at) < AnnouncementInterval) return;
+        if (_topics[topic] is { } at && client.Time.GetElapsedTime(at) < AnnouncementInterval) return;
         var broker = route.BrokerDatas.Where(static broker => broker.MasterAddress is not null).MinBy(static _ => Random.Shared.Next());
         if (broker?.MasterAddress is not { } address
-            || !await _client.Connection.Proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false))
+            || !await client.Connection.Proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false))
         {
             return;
         }
         // The proxy forgets a group that has no registered producer.
-        await _client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+        await client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
         var header = new SendMessageRequestHeader
         {
-            ProducerGroup = _group,
+            ProducerGroup = group,
             Topic = topic,
             SysFlag = MessageSysFlag.TransactionPrepared,
             Properties =
-                MessageRules.Text([new(MessageProperties.TransactionPrepared, "true"), new(MessageProperties.ProducerGroup, _group)]),
+                MessageRules.Text([new(MessageProperties.TransactionPrepared, "true"), new(MessageProperties.ProducerGroup, group)]),
             BrokerName = broker.BrokerName,
         };
-        await UnstorableMessage.SendAsync(_client.Connection, address, header, cancellationToken).ConfigureAwait(false);
-        _topics[topic] = _client.Time.GetTimestamp();
+        await UnstorableMessage.SendAsync(client.Connection, address, header, cancellationToken).ConfigureAwait(false);
+        _topics[topic] = client.Time.GetTimestamp();
     }
 
     private void Include(IEnumerable<BrokerData> brokers)
     {
         _masters = [.. brokers.Select(static broker => broker.MasterAddress).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
-        _client.Heartbeats.Include(_group, _masters);
+        client.Heartbeats.Include(group, _masters);
     }
 
     private void Report(string? problem)
     {
-        if (problem is not null && problem != Problem) Log.ChecksAtRisk(_logger, _group, problem);
+        if (problem is not null && problem != Problem) Log.ChecksAtRisk(logger, group, problem);
         Problem = problem;
     }
 
@@ -166,8 +158,8 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     {
         if (!_masters.Contains(address)) return;
         foreach (var topic in _topics.Keys) _topics[topic] = null;
-        var before = Interlocked.Exchange(ref _lastLoss, _client.Time.GetTimestamp());
+        var before = Interlocked.Exchange(ref _lastLoss, client.Time.GetTimestamp());
         // After a recent loss the next round is near. A load balancer without a target closes each connection at once.
-        if (before == 0 || _client.Time.GetElapsedTime(before) > RecentLoss) _loop.Wake();
+        if (before == 0 || client.Time.GetElapsedTime(before) > RecentLoss) _loop.Wake();
     }
 }

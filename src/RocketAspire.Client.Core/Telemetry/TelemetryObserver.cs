@@ -7,13 +7,8 @@ namespace RocketAspire.Client.Telemetry;
 /// one trace contains both sides.
 /// </summary>
 /// <remarks>The span of a batch has no baggage. Each receive, settlement and renewal of a receiver has a span of its own.</remarks>
-internal sealed class TelemetryObserver : IClientObserver
+internal sealed class TelemetryObserver(bool traces, bool measures) : IClientObserver
 {
-    private readonly bool _traces;
-    private readonly bool _measures;
-
-    private TelemetryObserver(bool traces, bool measures) => (_traces, _measures) = (traces, measures);
-
     public static TelemetryObserver Both { get; } = new(true, true);
 
     public static TelemetryObserver Traces { get; } = new(true, false);
@@ -22,7 +17,7 @@ internal sealed class TelemetryObserver : IClientObserver
 
     public void BeforeSend(SendObservation send)
     {
-        if (!_traces || !ClientTelemetry.Source.HasListeners()) return;
+        if (!traces || !ClientTelemetry.Source.HasListeners()) return;
         var message = send.Message;
         var tags = new SpanTags("send", message.Topic, send.Namespace, send.ClientId, message.Messages.Count);
         if (message.Messages is [var only]) tags.AddMessage(only, message.Id, message.Body.Length, send.Kind);
@@ -47,7 +42,7 @@ internal sealed class TelemetryObserver : IClientObserver
             End(span, error, send.Error?.Message);
         }
 
-        if (!_measures) return;
+        if (!measures) return;
         var tags = TagsOf("send", send.Message.Topic);
         tags.Add("error.type", error);
         ClientTelemetry.Sent.Add(Math.Max(1, send.Message.Messages.Count), tags);
@@ -57,7 +52,7 @@ internal sealed class TelemetryObserver : IClientObserver
 
     public void BeforeDelivery(DeliveryObservation delivery)
     {
-        if (!_traces || !ClientTelemetry.Source.HasListeners()) return;
+        if (!traces || !ClientTelemetry.Source.HasListeners()) return;
         var first = delivery.Messages[0];
         var tags = new SpanTags("process", first.Topic, delivery.Namespace, delivery.ClientId, delivery.Messages.Count);
         tags.AddConsumed(delivery.Messages, delivery.Group, delivery.Model, delivery.BrokerAddress);
@@ -80,7 +75,7 @@ internal sealed class TelemetryObserver : IClientObserver
             process.Dispose();
         }
 
-        if (!_measures) return;
+        if (!measures) return;
         var tags = TagsOf("process", delivery.Messages[0].Topic, delivery.Group);
         tags.Add("error.type", error);
         ClientTelemetry.Consumed.Add(delivery.Messages.Count, tags);
@@ -91,7 +86,7 @@ internal sealed class TelemetryObserver : IClientObserver
     public void Received(ReceiveObservation receive)
     {
         var first = receive.Messages[0];
-        if (_traces && ClientTelemetry.Source.HasListeners())
+        if (traces && ClientTelemetry.Source.HasListeners())
         {
             foreach (var message in receive.Messages) message.Receive = receive;
             var tags = ReaderSpans.TagsOf("receive", receive, receive.Messages);
@@ -102,12 +97,12 @@ internal sealed class TelemetryObserver : IClientObserver
                 .StartActivity($"receive {first.Topic}", ActivityKind.Client, default(ActivityContext), tags, links, began)?.Dispose();
         }
 
-        if (_measures) ClientTelemetry.SendDuration.Record(receive.Took.TotalSeconds, TagsOf(receive));
+        if (measures) ClientTelemetry.SendDuration.Record(receive.Took.TotalSeconds, TagsOf(receive));
     }
 
     public void AfterReading(ReceiveObservation receive)
     {
-        if (_measures && receive.Read > 0) ClientTelemetry.Consumed.Add(receive.Read, TagsOf(receive));
+        if (measures && receive.Read > 0) ClientTelemetry.Consumed.Add(receive.Read, TagsOf(receive));
     }
 
     private static TagList TagsOf(ReceiveObservation receive) => TagsOf("receive", receive.Messages[0].Topic, receive.Group);

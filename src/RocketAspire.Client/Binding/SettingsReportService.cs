@@ -5,7 +5,7 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Binding;
 
-internal sealed class SettingsReportService(IServiceProvider services, SettingsReport report) : IHostedLifecycleService
+internal sealed class SettingsReportService(IServiceProvider services, SettingsReport report) : LifecycleService
 {
     public static void AddTo(IServiceCollection collection)
     {
@@ -14,21 +14,13 @@ internal sealed class SettingsReportService(IServiceProvider services, SettingsR
     }
 
     /// <summary>Without a host, the application starts its services itself and calls only this method.</summary>
-    public Task StartAsync(CancellationToken cancellationToken) =>
+    public override Task StartAsync(CancellationToken cancellationToken) =>
         services.GetService<IHostApplicationLifetime>() is null ? StartedAsync(cancellationToken) : Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         foreach (var reader in services.GetServices<SectionReader>()) reader.Preview?.Invoke(services);
         report.Started();
         return Task.CompletedTask;
     }
-
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

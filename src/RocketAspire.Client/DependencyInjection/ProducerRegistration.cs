@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Polly;
 using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
@@ -109,11 +110,14 @@ internal static class ProducerRegistration
             Serializer = RegisteredSerializer.Of(services),
             LoggerFactory = services.GetService<ILoggerFactory>(),
         });
-        return ResiliencePipelines.Of(services, made with
+        return made with
         {
             SendTimeout = settings.SendTimeout ?? made.SendTimeout,
             MaxRetries = settings.MaxRetries ?? made.MaxRetries,
-        });
+            // Applications may register these, as RocketAspire.ServiceDefaults does. Without them, only the client's own retries apply.
+            SendPipeline = services.GetKeyedService<ResiliencePipeline>("rocketmq-send") ?? made.SendPipeline,
+            BrokerPipeline = services.GetKeyedService<Func<string, ResiliencePipeline>>("rocketmq-broker") ?? made.BrokerPipeline,
+        };
     }
 
     private static string GroupOf(string application) =>

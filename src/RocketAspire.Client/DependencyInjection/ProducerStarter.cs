@@ -8,13 +8,13 @@ namespace RocketAspire.Client.DependencyInjection;
 /// Creates a producer with its application instead of at its first use, so that a producer with a checker completes the transactions of an
 /// earlier run. It runs after the other services have started, because the checker may need them.
 /// </summary>
-internal sealed class ProducerStarter(IServiceProvider services, string name, object? key) : IHostedLifecycleService
+internal sealed class ProducerStarter(IServiceProvider services, string name, object? key) : LifecycleService
 {
     /// <summary>Without a host, the application starts its services itself and calls only this method.</summary>
-    public Task StartAsync(CancellationToken cancellationToken) =>
+    public override Task StartAsync(CancellationToken cancellationToken) =>
         services.GetService<IHostApplicationLifetime>() is null ? StartedAsync(cancellationToken) : Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public override Task StartedAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -28,12 +28,4 @@ internal sealed class ProducerStarter(IServiceProvider services, string name, ob
 
         return Task.CompletedTask;
     }
-
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -10,7 +10,7 @@ internal static class DoctorChecks
     private static readonly Func<ClusterFacts, IEnumerable<DoctorFinding>>[] All =
     [
         AddressCheck.Examine,
-        ListenPortCheck.Examine,
+        AddressCheck.ExamineListenPorts,
         SidePortCheck.Examine,
         RegistrationCheck.Examine,
         WriteCheck.Examine,
@@ -20,7 +20,7 @@ internal static class DoctorChecks
         MemoryCheck.Examine,
         ClockCheck.Examine,
         ReplicationCheck.Examine,
-        SlaveReadCheck.Examine,
+        ReplicationCheck.ExamineReads,
         DefectCheck.Examine,
         GroupCheck.Examine,
         OffsetCheck.Examine,

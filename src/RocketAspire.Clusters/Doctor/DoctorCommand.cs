@@ -149,11 +149,9 @@ internal static class DoctorCommand
     /// <summary>A group's leader may be registered at an address of the group's own, which is none of its nodes'.</summary>
     private static IEnumerable<BrokerNode> WithLeaders(IEnumerable<BrokerNode> brokers, Dictionary<(string Name, long Id), string> seen)
     {
-        var all = brokers.ToImmutableArray();
-        foreach (
-            var node in all.OrderBy(b => b.BrokerName, StringComparer.Ordinal)
-                .ThenBy(b => b.Settings.HasPeers ? b.PeerName : "", StringComparer.Ordinal)
-        )
+        var all = brokers.OrderBy(b => b.BrokerName, StringComparer.Ordinal)
+            .ThenBy(b => b.Settings.HasPeers ? b.PeerName : "", StringComparer.Ordinal).ToList();
+        foreach (var node in all)
         {
             var leader = node.Settings.HasPeers ? seen.GetValueOrDefault((node.BrokerName, 0)) : null;
             yield return leader is null || all.Any(b => b.Address == leader) ? node : node with { LeaderPort = Split(leader).Port };

@@ -92,8 +92,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
 
         facts = await AddRuntimeAsync(facts, cancellationToken).ConfigureAwait(false);
         var liteTopics = await NodeAnswer.OfAsync(LiteCheck.TopicsAsync(connection, facts, cancellationToken)).ConfigureAwait(false);
-        var ports = await Task.WhenAll(PortsOf(node).Select(p => TryAsync(p.What, p.Host, p.Port, p.IsForClients, cancellationToken)))
-            .ConfigureAwait(false);
+        var ports = await Task.WhenAll(TryPorts(node, cancellationToken)).ConfigureAwait(false);
         return facts with { Ports = [.. ports], LiteTopics = liteTopics.Value ?? [] };
     }
 
@@ -121,59 +120,47 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
 
     private static bool IsListening(Exception silence) => silence is not RemotingConnectException;
 
-    private static IEnumerable<(string What, string Host, int Port, bool IsForClients)> PortsOf(BrokerNode node)
+    private IEnumerable<Task<PortFacts>> TryPorts(BrokerNode node, CancellationToken cancellationToken)
     {
         foreach (var (key, what, port) in NodeView.OfBroker(node.Name, node.Host, node.Conf).Ports.Skip(1))
         {
-            if (port == node.ListenPort - 2)
-            {
-                yield return (what, node.Host, port, true);
-            }
-            else if (key == BrokerConf.DLegerPeers.Name)
-            {
-                yield return (
-                    what,
-                    NodeView.Peers(node.Settings.Get(BrokerConf.DLegerPeers)).First(p => p.Id == node.PeerName).Host,
-                    port,
-                    false
-                );
-            }
-            // No node copies from a slave.
-            else if (node.IsMaster)
-            {
-                yield return (
-                    what,
-                    node.Settings.IsSet(BrokerConf.BrokerIP2) ? node.Settings.Get(BrokerConf.BrokerIP2) : node.Host,
-                    port,
-                    false
-                );
-            }
+            var isForClients = port == node.ListenPort - 2;
+            if ((isForClients ? node.Host : HostForPeers(node, key)) is { } host) yield return TryAsync(what, host, port, isForClients);
+        }
+
+        async Task<PortFacts> TryAsync(string what, string host, int port, bool isForClients)
+        {
+            var problem = await WhyUnreachableAsync(host, port, cancellationToken).ConfigureAwait(false);
+            return new(what, string.Create(CultureInfo.InvariantCulture, $"{host}:{port}"), problem, isForClients);
         }
     }
 
-    private async Task<PortFacts> TryAsync(string what, string host, int port, bool isForClients, CancellationToken cancellationToken)
+    /// <summary>Null for the HA port of a slave, because no node copies from a slave.</summary>
+    private static string? HostForPeers(BrokerNode node, string key)
     {
-        var address = string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+        if (key == BrokerConf.DLegerPeers.Name)
+            return PeerList.Read(node.Settings.Get(BrokerConf.DLegerPeers)).First(peer => peer.Id == node.PeerName).Host;
+        if (!node.IsMaster) return null;
+        return node.Settings.IsSet(BrokerConf.BrokerIP2) ? node.Settings.Get(BrokerConf.BrokerIP2) : node.Host;
+    }
+
+    private async Task<string?> WhyUnreachableAsync(string host, int port, CancellationToken cancellationToken)
+    {
         using var limit = new CancellationTokenSource(ConnectLimit, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             using var socket = new TcpClient();
             await socket.ConnectAsync(host, port, both.Token).ConfigureAwait(false);
-            return new(what, address, null, isForClients);
+            return null;
         }
         catch (SocketException e)
         {
-            return new(what, address, e.Message, isForClients);
+            return e.Message;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new(
-                what,
-                address,
-                string.Create(CultureInfo.InvariantCulture, $"no answer within {ConnectLimit.TotalSeconds:0} s"),
-                isForClients
-            );
+            return string.Create(CultureInfo.InvariantCulture, $"no answer within {ConnectLimit.TotalSeconds:0} s");
         }
     }
 }

@@ -11,13 +11,7 @@ internal sealed class MachineMemory(string root = "/")
         foreach (var line in Read("proc/meminfo").Split('\n'))
         {
             var parts = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (
-                parts is ["MemTotal:", var kilobytes, "kB"]
-                && long.TryParse(kilobytes, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
-            )
-            {
-                return total << 10;
-            }
+            if (parts is ["MemTotal:", var kilobytes, "kB"] && NumberOf(kilobytes) is { } total) return total << 10;
         }
 
         return GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
@@ -39,18 +33,8 @@ internal sealed class MachineMemory(string root = "/")
             if (file.Length == 0) continue;
             for (var path = parts[2].Trim('/'); ; path = Path.GetDirectoryName(path) ?? "")
             {
-                if (
-                    long.TryParse(
-                        Read(Path.Combine(folder, path, file)).Trim(),
-                        NumberStyles.None,
-                        CultureInfo.InvariantCulture,
-                        out var limit
-                    )
-                    && limit < (least ?? long.MaxValue)
-                )
-                {
-                    least = limit;
-                }
+                var limit = NumberOf(Read(Path.Combine(folder, path, file)).Trim());
+                if (limit < (least ?? long.MaxValue)) least = limit;
                 if (path.Length == 0) break;
             }
         }
@@ -58,6 +42,9 @@ internal sealed class MachineMemory(string root = "/")
         // Version 1 writes "none" as a number beyond any machine.
         return least < Total() ? least : null;
     }
+
+    private static long? NumberOf(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : null;
 
     private string Read(string path)
     {

@@ -89,7 +89,7 @@ internal static partial class GroupRules
         slave != master && SlaveWord().Replace(slave, "").Equals(MasterWord().Replace(master, ""), StringComparison.OrdinalIgnoreCase);
 
     private static List<(string Id, string Host, int Port)> PeersOf(BrokerNode node) =>
-        [.. PeerList.Read(node.Settings.Get(BrokerConf.DLegerPeers)).Select(static peer => (peer.Id, peer.Host, peer.Port))];
+        [.. PeerList.Read(node.Settings.Get(BrokerConf.DLegerPeers))];
 
     [GeneratedRegex(@"([-_.]s|[-_.]?slave)([-_]?\d+)?$|[-_.]?slave", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SlaveWord();

@@ -66,12 +66,12 @@ internal static class RocketMQLint
     private static IEnumerable<ConfProblem> CheckAlone(LintFile file) =>
     [
         .. KeyRules.Check(file.Content, file.HasNameServerKeys).Where(static problem => problem.Key != LintFile.ContainerKey),
-        .. file.HasNameServerKeys ? NameServerRules.Check(file) : BrokerRules.Check(file.Content),
+        .. file.HasNameServerKeys ? NameServerRules.Check(file) : new BrokerRules(file.Content).Check(),
         .. AddressRules.Check(file),
     ];
 
     private static IEnumerable<LintRemark> Advice(LintFile file) =>
-        Remarks(file.Name, BrokerRules.Advice(file.Content)).Select(static remark => remark with { IsAdvice = true });
+        Remarks(file.Name, new BrokerRules(file.Content).Advice()).Select(static remark => remark with { IsAdvice = true });
 
     private static LintRemark NotChecked(string name, string why) => new(name, 1, ConfSeverity.Warning, "file", $"is not checked: {why}");
 

@@ -105,7 +105,7 @@ internal static class DataFolder
             var settings = KeptTables.Keep(node, planned, dataPath);
             var file = new NodeSettingsFile(ConfigFile(dataPath, node), settings, SettingsCatalogue.Broker, planned.DefaultKeys);
             visit(node.Name, file);
-            return new BrokerNode(node.Name, node.Host, file.InForce) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+            return node.WithConf(file.InForce);
         }
     }
 }

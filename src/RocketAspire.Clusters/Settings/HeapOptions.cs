@@ -52,15 +52,8 @@ internal static class HeapOptions
             'g' => 30,
             _ => 0,
         };
-        return
-            long.TryParse(
-                shift > 0 ? size.AsSpan(0, size.Length - 1) : size,
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            && number <= long.MaxValue >> shift
-            ? number << shift
-            : null;
+        var digits = shift > 0 ? size[..^1] : size;
+        if (!long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return null;
+        return number <= long.MaxValue >> shift ? number << shift : null;
     }
 }

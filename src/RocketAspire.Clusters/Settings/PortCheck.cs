@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Platform;
-using RocketAspire.Remoting;
 
 namespace RocketAspire.Clusters.Settings;
 
@@ -35,7 +34,7 @@ internal static class PortCheck
     /// <returns>Words that follow the port's number, such as <c>is taken</c>; null when the port is free.</returns>
     public static string? WhyTaken(IPAddress address, int port) =>
         IsFree(address, port) is not { } reason ? null
-        : PortHolder.Describe(port) is { } holder ? "is held by " + holder
+        : SystemPorts.Current.DescribeListener(port) is { } holder ? "is held by " + holder
         : reason;
 
     public static bool AllFree(ClusterTopology topology, string bindAddress)

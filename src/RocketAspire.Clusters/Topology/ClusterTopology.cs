@@ -72,6 +72,9 @@ internal sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
     public string StoreDirectory => Settings.Get(BrokerConf.StorePathRootDir);
 
     public string Address => string.Create(CultureInfo.InvariantCulture, $"{Host}:{ListenPort}");
+
+    /// <summary>The same node with another file. A <c>with</c> expression would keep the old <see cref="Settings"/>.</summary>
+    public BrokerNode WithConf(PropertiesFile conf) => new(Name, Host, conf) { LeaderPort = LeaderPort, Disk = Disk };
 }
 
 internal sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServerNode> NameServers, ImmutableArray<BrokerNode> Brokers)

@@ -11,7 +11,7 @@ internal static class ControllerRules
     {
         if (!IsController(nameServer)) return null;
         var self = Get(nameServer, NameServerConf.ControllerDLegerSelfId);
-        foreach (var (id, host, port) in NodeView.Peers(Get(nameServer, NameServerConf.ControllerDLegerPeers)))
+        foreach (var (id, host, port) in PeerList.Read(Get(nameServer, NameServerConf.ControllerDLegerPeers)))
             if (id == self) return (host, port);
         return null;
     }
@@ -20,11 +20,11 @@ internal static class ControllerRules
     {
         var controllers = nodes.Where(static node => node.Broker is null && IsController(node.File)).ToList();
         if (controllers.Count == 0) yield break;
-        var peers = NodeView.Peers(Get(controllers[0].File, NameServerConf.ControllerDLegerPeers)).ToList();
+        var peers = PeerList.Read(Get(controllers[0].File, NameServerConf.ControllerDLegerPeers)).ToList();
         var ids = new Dictionary<string, NodeView>(StringComparer.Ordinal);
         foreach (var node in controllers)
         {
-            if (!peers.ToHashSet().SetEquals(NodeView.Peers(Get(node.File, NameServerConf.ControllerDLegerPeers))))
+            if (!peers.ToHashSet().SetEquals(PeerList.Read(Get(node.File, NameServerConf.ControllerDLegerPeers))))
             {
                 yield return NodeFinding.Error(node, NameServerConf.ControllerDLegerPeers,
                     $"{controllers[0].Label} lists other controllers; all need the same list");

@@ -122,5 +122,5 @@ internal static class NodeRules
     }
 
     private static bool Same(string one, string other) =>
-        NodeView.Peers(one).ToHashSet().SetEquals(NodeView.Peers(other));
+        PeerList.Read(one).ToHashSet().SetEquals(PeerList.Read(other));
 }

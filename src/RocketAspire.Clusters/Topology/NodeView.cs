@@ -36,11 +36,6 @@ internal sealed class NodeView(
         return new NodeView(label, address, file, settings, settings.Get(BrokerConf.ListenPort), leaderPort, disk);
     }
 
-    /// <summary>
-    /// The id, address and port of each node in <c>dLegerPeers</c> or <c>controllerDLegerPeers</c>; a part that can't be read is left out.
-    /// </summary>
-    public static IEnumerable<(string Id, string Host, int Port)> Peers(string dLegerPeers) => PeerList.Read(dLegerPeers);
-
     private List<(string, string, int)> FindPorts()
     {
         var ports = new List<(string, string, int)> { (BrokerConf.ListenPort.Name, "the listen port", ListenPort) };
@@ -55,7 +50,7 @@ internal sealed class NodeView(
         if (Broker.HasPeers)
         {
             var self = Broker.Get(BrokerConf.DLegerSelfId);
-            foreach (var (id, _, port) in Peers(Broker.Get(BrokerConf.DLegerPeers)))
+            foreach (var (id, _, port) in PeerList.Read(Broker.Get(BrokerConf.DLegerPeers)))
                 if (id == self) ports.Add((BrokerConf.DLegerPeers.Name, "the DLedger port", port));
             if (leaderPort is { } leader) ports.Add((LeaderAddress, "the leader's port", leader));
         }

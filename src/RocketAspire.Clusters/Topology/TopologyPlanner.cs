@@ -7,7 +7,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Clusters.Topology;
 
 /// <summary>Turns what a cluster consists of into nodes, each with the file that it will read. Pure: it writes nothing.</summary>
-internal sealed class TopologyPlanner
+internal sealed class TopologyPlanner(ClusterPlan plan, Placement placement)
 {
     // The leader of a group of three is found at 14911.
     private const int FirstLeaderOrdinal = 4;
@@ -21,28 +21,10 @@ internal sealed class TopologyPlanner
         new("authorizationMetadataProvider", "org.apache.rocketmq.auth.authorization.provider.LocalAuthorizationMetadataProvider"),
     ];
 
-    private readonly ClusterPlan _plan;
-    private readonly Placement _placement;
-    private readonly string _nameServerList;
+    private readonly string _nameServerList = string.Join(';', NameServerPlaces(placement, plan.NameServers).Select(Address));
 
     // Of each controller; the first name servers have one, unless no group needs them.
-    private readonly IReadOnlyList<string> _controllers;
-
-    private TopologyPlanner(ClusterPlan plan, Placement placement)
-    {
-        _plan = plan;
-        _placement = placement;
-        _nameServerList = string.Join(
-            ';',
-            Enumerable.Range(0, plan.NameServers).Select(i => Address(placement.NameServer(i, NodeNames.OfNameServer(i))))
-        );
-        _controllers =
-        [
-            .. Enumerable.Range(0, ControllersOf(plan))
-                .Select(i => placement.NameServer(i, NodeNames.OfNameServer(i)))
-                .Select(static place => Address(place with { Port = place.PeerPort })),
-        ];
-    }
+    private readonly IReadOnlyList<string> _controllers = [.. NameServerPlaces(placement, ControllersOf(plan)).Select(PeerAddress)];
 
     /// <param name="problems">Why it could not work, each in one line that names the setting and both parties; empty when it can.</param>
     public static ClusterTopology? Place(ClusterPlan plan, Placement placement, out IReadOnlyList<string> problems)
@@ -77,18 +59,23 @@ internal sealed class TopologyPlanner
 
     private static string Address(NodePlace place) => string.Create(CultureInfo.InvariantCulture, $"{place.Host}:{place.Port}");
 
+    private static string PeerAddress(NodePlace place) => Address(place with { Port = place.PeerPort });
+
+    private static IEnumerable<NodePlace> NameServerPlaces(Placement placement, int count) =>
+        Enumerable.Range(0, count).Select(i => placement.NameServer(i, NodeNames.OfNameServer(i)));
+
     private ImmutableArray<NameServerNode> NameServers()
     {
         var nodes = ImmutableArray.CreateBuilder<NameServerNode>();
-        for (var i = 0; i < _plan.NameServers; i++)
+        for (var i = 0; i < plan.NameServers; i++)
         {
             var name = NodeNames.OfNameServer(i);
-            var place = _placement.NameServer(i, name);
+            var place = placement.NameServer(i, name);
             var pairs = new List<KeyValuePair<string, string>> { NameServerConf.ListenPort.With(place.Port) };
-            if (_placement.BindAddress is { } bind) pairs.Add(NameServerConf.BindAddress.With(bind));
+            if (placement.BindAddress is { } bind) pairs.Add(NameServerConf.BindAddress.With(bind));
             pairs.Add(NameServerConf.KvConfigPath.With(place.Folder + "/kvConfig.json"));
             pairs.Add(NameServerConf.ConfigStorePath.With(place.Folder + "/namesrv.properties"));
-            if (_placement.BehaveLike is { } release) pairs.Add(NameServerConf.BehaveLike.With(release));
+            if (placement.BehaveLike is { } release) pairs.Add(NameServerConf.BehaveLike.With(release));
             if (i < _controllers.Count) pairs.AddRange(Controller(i, place));
             nodes.Add(new NameServerNode(name, place.Host, PropertiesFile.From(pairs.Where(p => IsRead(NameServerConf.Find(p.Key))))));
         }
@@ -98,7 +85,7 @@ internal sealed class TopologyPlanner
     private IEnumerable<KeyValuePair<string, string>> Controller(int index, NodePlace place)
     {
         yield return NameServerConf.EnableControllerInNamesrv.With(true);
-        yield return NameServerConf.ControllerDLegerGroup.With(_plan.ClusterName + "-controllers");
+        yield return NameServerConf.ControllerDLegerGroup.With(plan.ClusterName + "-controllers");
         yield return NameServerConf.ControllerDLegerPeers.With(Peers(_controllers));
         yield return NameServerConf.ControllerDLegerSelfId.With(PeerId(index));
         yield return NameServerConf.ControllerStorePath.With(place.Folder + "/controller");
@@ -108,10 +95,10 @@ internal sealed class TopologyPlanner
     {
         var nodes = ImmutableArray.CreateBuilder<BrokerNode>();
         var ordinal = 0;
-        var leaderOrdinal = Math.Max(FirstLeaderOrdinal, _plan.Groups.Sum(static group => group.Size));
-        for (var g = 0; g < _plan.Groups.Length; g++)
+        var leaderOrdinal = Math.Max(FirstLeaderOrdinal, plan.Groups.Sum(static group => group.Size));
+        for (var g = 0; g < plan.Groups.Length; g++)
         {
-            nodes.AddRange(_plan.Groups[g] switch
+            nodes.AddRange(plan.Groups[g] switch
             {
                 MasterSlaveGroup group => MasterSlave(group, g, ref ordinal),
                 DLedgerGroup group => Elected(group, g, leaderOrdinal++, ref ordinal, DLedger),
@@ -122,8 +109,8 @@ internal sealed class TopologyPlanner
         refused = [.. Unknown(nodes)];
         ImmutableArray<BrokerNode> brokers =
             [.. nodes.Select(Override).Select(WithSecondCopy).Select(WithSlaveTimeout).Select(WithUserStores)];
-        var wantsLiteTopics = _plan.GetsTopicsLater || _plan.Topics.Any(static topic => topic.IsLite);
-        return wantsLiteTopics && BrokerAbilities.NeedLiteSettings(_placement, brokers) ? [.. brokers.Select(WithLiteSettings)] : brokers;
+        var wantsLiteTopics = plan.GetsTopicsLater || plan.Topics.Any(static topic => topic.IsLite);
+        return wantsLiteTopics && BrokerAbilities.NeedLiteSettings(placement, brokers) ? [.. brokers.Select(WithLiteSettings)] : brokers;
     }
 
     private List<BrokerNode> MasterSlave(MasterSlaveGroup group, int index, ref int ordinal)
@@ -132,7 +119,7 @@ internal sealed class TopologyPlanner
         for (var member = 0; member <= group.Slaves; member++)
         {
             var name = NodeNames.OfBroker(group.Name, member, elects: false);
-            var place = _placement.Broker(index, member, ordinal++, name, group.Name);
+            var place = placement.Broker(index, member, ordinal++, name, group.Name);
             var pairs = Identity(group.Name);
             pairs.Add(BrokerConf.BrokerId.With(member));
             AddCommon(pairs, place);
@@ -167,9 +154,9 @@ internal sealed class TopologyPlanner
         for (var member = 0; member < group.Size; member++)
         {
             var name = NodeNames.OfBroker(group.Name, member, elects: true);
-            places.Add((name, _placement.Broker(index, member, ordinal++, name, group.Name)));
+            places.Add((name, placement.Broker(index, member, ordinal++, name, group.Name)));
         }
-        var peers = Peers(places.Select(static p => Address(p.Place with { Port = p.Place.PeerPort })));
+        var peers = Peers(places.Select(static p => PeerAddress(p.Place)));
         return
         [
             .. places.Select((p, member) =>
@@ -180,7 +167,7 @@ internal sealed class TopologyPlanner
                 pairs.AddRange(settings(group, member, peers));
                 return new BrokerNode(p.Name, p.Place.Host, FileOf(pairs))
                 {
-                    LeaderPort = _placement.LeaderPort(leaderOrdinal),
+                    LeaderPort = placement.LeaderPort(leaderOrdinal),
                     Disk = p.Place.Disk,
                 };
             }),
@@ -192,15 +179,15 @@ internal sealed class TopologyPlanner
         yield return BrokerConf.EnableDLegerCommitLog.With(true);
         foreach (var pair in PeersOf(group, member, peers)) yield return pair;
         // By default a 5.x node that was killed can leave messages out of its queues, and as the leader gives their offsets again.
-        if (!_placement.HasOwnEngine) yield return new("recheckReputOffsetFromCq", "true");
-        if (_placement.IsPublished) yield return BrokerConf.SendMessageThreadPoolNums.With(4);
+        if (!placement.HasOwnEngine) yield return new("recheckReputOffsetFromCq", "true");
+        if (placement.IsPublished) yield return BrokerConf.SendMessageThreadPoolNums.With(4);
     }
 
     private IEnumerable<KeyValuePair<string, string>> Controlled(BrokerGroup group, int member, string peers)
     {
         yield return BrokerConf.EnableControllerMode.With(true);
         yield return BrokerConf.ControllerAddr.With(string.Join(';', _controllers));
-        if (_placement.HasOwnEngine)
+        if (placement.HasOwnEngine)
         {
             foreach (var pair in PeersOf(group, member, peers)) yield return pair;
             yield break;
@@ -215,7 +202,7 @@ internal sealed class TopologyPlanner
         yield return BrokerConf.MinInSyncReplicas.With((group.Size + 1) / 2);
         // A copy learns where to follow a new master when it registers. The group refuses messages until then.
         var period = BrokerConf.RegisterNameServerPeriod.With(10_000);
-        if (!_placement.Defaults.Contains(period)) yield return period;
+        if (!placement.Defaults.Contains(period)) yield return period;
     }
 
     private static IEnumerable<KeyValuePair<string, string>> PeersOf(BrokerGroup group, int member, string peers) =>
@@ -229,35 +216,35 @@ internal sealed class TopologyPlanner
     private PropertiesFile FileOf(IEnumerable<KeyValuePair<string, string>> pairs) =>
         PropertiesFile.From(pairs.Where(p => IsRead(BrokerConf.Find(p.Key))));
 
-    private bool IsRead(BrokerConfKey? key) => key is null || _placement.Reads(key);
+    private bool IsRead(BrokerConfKey? key) => key is null || placement.Reads(key);
 
     private List<KeyValuePair<string, string>> Identity(string brokerName) =>
-        [BrokerConf.BrokerClusterName.With(_plan.ClusterName), BrokerConf.BrokerName.With(brokerName)];
+        [BrokerConf.BrokerClusterName.With(plan.ClusterName), BrokerConf.BrokerName.With(brokerName)];
 
     private void AddCommon(List<KeyValuePair<string, string>> pairs, NodePlace place)
     {
         pairs.Add(BrokerConf.NamesrvAddr.With(_nameServerList));
         pairs.Add(BrokerConf.ListenPort.With(place.Port));
-        if (_placement.WritesAddress)
+        if (placement.WritesAddress)
         {
             pairs.Add(BrokerConf.BrokerIP1.With(place.Host));
             pairs.Add(BrokerConf.BrokerIP2.With(place.Host));
         }
-        if (_placement.BindAddress is { } bind) pairs.Add(BrokerConf.BindAddress.With(bind));
-        pairs.AddRange(_placement.Defaults);
-        if (_plan.IsDataTemporary && _placement.HasOwnEngine) pairs.Add(BrokerConf.CommitLogSizeLimit.With(TemporaryLogBytes));
-        pairs.AddRange(_plan.Access?.Settings(_placement.HasUsers, _placement.AccessHomeOf(place)) ?? []);
+        if (placement.BindAddress is { } bind) pairs.Add(BrokerConf.BindAddress.With(bind));
+        pairs.AddRange(placement.Defaults);
+        if (plan.IsDataTemporary && placement.HasOwnEngine) pairs.Add(BrokerConf.CommitLogSizeLimit.With(TemporaryLogBytes));
+        pairs.AddRange(plan.Access?.Settings(placement.HasUsers, placement.AccessHomeOf(place)) ?? []);
         // With the older name, group a on topic b_c and group a_b on topic c receive each other's retries from Apache's broker.
         // Nodes that behave like a release get the same name, because accounts need a right for it.
-        if ((_placement.BehaveLike?.Release ?? _placement.Release)?.Reads(BrokerConf.EnableRetryTopicV2) == true)
+        if ((placement.BehaveLike?.Release ?? placement.Release)?.Reads(BrokerConf.EnableRetryTopicV2) == true)
             pairs.Add(BrokerConf.EnableRetryTopicV2.With(true));
-        pairs.Add(BrokerConf.StorePathRootDir.With(_placement.StoreOf(place)));
-        pairs.Add(BrokerConf.StorePathCommitLog.With(_placement.StoreOf(place) + "/commitlog"));
+        pairs.Add(BrokerConf.StorePathRootDir.With(placement.StoreOf(place)));
+        pairs.Add(BrokerConf.StorePathCommitLog.With(placement.StoreOf(place) + "/commitlog"));
     }
 
     private IEnumerable<string> Unknown(IReadOnlyCollection<BrokerNode> nodes)
     {
-        foreach (var setting in _plan.Settings)
+        foreach (var setting in plan.Settings)
         {
             if (setting.Broker is { } broker && !nodes.Any(n => n.Name == broker || n.BrokerName == broker))
             {
@@ -270,11 +257,11 @@ internal sealed class TopologyPlanner
     /// <summary>A whole group's setting first, then the node's own, each in the order in which they were given.</summary>
     private BrokerNode Override(BrokerNode node)
     {
-        if (_plan.Settings.IsEmpty) return node;
+        if (plan.Settings.IsEmpty) return node;
         var pairs = node.Conf.Lines.Select(l => new KeyValuePair<string, string>(l.Key, l.Value)).ToList();
-        var names = _plan.Settings.Where(s => s.Broker is null)
-            .Concat(_plan.Settings.Where(s => s.Broker is { } name && name == node.BrokerName && IsGroupWide(name)))
-            .Concat(_plan.Settings.Where(s => s.Broker == node.Name));
+        var names = plan.Settings.Where(s => s.Broker is null)
+            .Concat(plan.Settings.Where(s => s.Broker is { } name && name == node.BrokerName && IsGroupWide(name)))
+            .Concat(plan.Settings.Where(s => s.Broker == node.Name));
         foreach (var setting in names)
         {
             var at = pairs.FindIndex(p => p.Key == setting.Key);
@@ -285,45 +272,44 @@ internal sealed class TopologyPlanner
             if (setting.Key == BrokerConf.StorePathRootDir.Name && names.All(s => s.Key != BrokerConf.StorePathCommitLog.Name))
                 pairs.RemoveAll(p => p.Key == BrokerConf.StorePathCommitLog.Name);
         }
-        return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+        return node.WithConf(PropertiesFile.From(pairs));
     }
 
     /// <summary>From 5.0 on, the role alone doesn't make a master wait. The user's settings can change that role.</summary>
     private BrokerNode WithSecondCopy(BrokerNode node)
     {
-        var key = BrokerConf.InSyncReplicas;
         var hasSlave = node.Settings.Get(BrokerConf.TotalReplicas) > 1;
-        if (!node.IsSynchronousMaster || !hasSlave || node.Conf.Get(key.Name) is not null || !IsRead(key)) return node;
-        return new BrokerNode(node.Name, node.Host, node.Conf.With(key.Name, "2")) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+        var needsIt = node.IsSynchronousMaster && hasSlave && IsRead(BrokerConf.InSyncReplicas);
+        return needsIt ? WithDefaults(node, [BrokerConf.InSyncReplicas.With(2)]) : node;
     }
 
     /// <summary>It follows the user's settings, which can change a role. Publishing adds it with its other settings.</summary>
     private BrokerNode WithSlaveTimeout(BrokerNode node)
     {
-        var key = BrokerConf.SlaveTimeout;
-        if (_placement.IsPublished || !node.IsSynchronousMaster || node.Conf.Get(key.Name) is not null) return node;
-        if (!IsRead(key)) return node;
-        var file = node.Conf.With(key.Name, SharedDefaults.SlaveTimeout.Value);
-        return new BrokerNode(node.Name, node.Host, file) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+        var needsIt = !placement.IsPublished && node.IsSynchronousMaster && IsRead(BrokerConf.SlaveTimeout);
+        return needsIt ? WithDefaults(node, [SharedDefaults.SlaveTimeout]) : node;
     }
 
     /// <summary>With ACL 2.0, Apache's broker doesn't start unless its settings name the classes that store users and policies.</summary>
     private BrokerNode WithUserStores(BrokerNode node)
     {
-        if (_placement.HasOwnEngine || !node.HasUsers) return node;
+        if (placement.HasOwnEngine || !node.HasUsers) return node;
         var pairs = node.Conf.Lines.Select(static line => KeyValuePair.Create(line.Key, line.Value)).Concat(
             from store in UserStores where node.Conf.Get(store.Key) is null select store);
-        return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+        return node.WithConf(PropertiesFile.From(pairs));
     }
 
     /// <summary>A value of the user stays, and <see cref="BrokerAbilities"/> refuses a Lite topic when that value is false.</summary>
-    private static BrokerNode WithLiteSettings(BrokerNode node)
+    private static BrokerNode WithLiteSettings(BrokerNode node) =>
+        WithDefaults(node, LiteBrokers.Settings.Select(static key => KeyValuePair.Create(key, "true")));
+
+    /// <summary>Appends the settings that the node's file lacks.</summary>
+    private static BrokerNode WithDefaults(BrokerNode node, IEnumerable<KeyValuePair<string, string>> defaults)
     {
-        var unset = LiteBrokers.Settings.Where(key => node.Conf.Get(key) is null);
-        var file = unset.Aggregate(node.Conf, static (conf, key) => conf.With(key, "true"));
-        return new BrokerNode(node.Name, node.Host, file) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+        var unset = defaults.Where(pair => node.Conf.Get(pair.Key) is null);
+        return node.WithConf(unset.Aggregate(node.Conf, static (conf, pair) => conf.With(pair.Key, pair.Value)));
     }
 
     /// <summary>A master bears its group's name, so the name of a master/slave group means the master alone.</summary>
-    private bool IsGroupWide(string name) => _plan.Groups.Any(g => g.Name == name && g is not MasterSlaveGroup);
+    private bool IsGroupWide(string name) => plan.Groups.Any(g => g.Name == name && g is not MasterSlaveGroup);
 }

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Console.Access;
 
@@ -142,15 +143,8 @@ internal static class LoginEndpoints
     internal static async Task<User?> CheckAsync(UserStore users, string name, string password, CancellationToken cancellationToken)
     {
         if (name.Length > 64 || password.Length > 1024) return null;
-        await Hashing.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return await Task.Run(() => users.Check(name, password), cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            Hashing.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(Hashing, cancellationToken).ConfigureAwait(false);
+        return await Task.Run(() => users.Check(name, password), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns null when the form comes from another site or from before a restart.</summary>

@@ -37,7 +37,7 @@ internal sealed class LeaseStatements
     {
         string[] properties = [nameof(OutboxLeaseRow.Connection), nameof(OutboxLeaseRow.Owner), nameof(OutboxLeaseRow.Version)];
         var leases = db.Model.FindEntityType(typeof(OutboxLeaseRow))!;
-        var parameters = values.Select((value, i) => SqlValues.ParameterOf(db, leases.GetProperty(properties[i]), value, i));
+        var parameters = values.Select((value, i) => RowInsert.ParameterOf(db, leases.GetProperty(properties[i]), value, i));
         var retries = db.Database.CreateExecutionStrategy();
         return retries.ExecuteAsync(attempt => db.Database.ExecuteSqlRawAsync(sql, parameters, attempt), token);
     }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -119,18 +120,11 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
 
     private async Task<bool> SendLargeAsync(PendingMessage row, CancellationToken token)
     {
-        await _largeSends.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        try
-        {
-            // During an outage each send waits for its timeout, and a page of large messages would wait for 125 of these in turn.
-            return maySend() && !IsClusterDown
-                && (await target.Store.ReadLargeAsync(row, token).ConfigureAwait(false) is not { } whole
-                    || await SendOneAsync(whole, token).ConfigureAwait(false));
-        }
-        finally
-        {
-            _largeSends.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_largeSends, CancellationToken.None).ConfigureAwait(false);
+        // During an outage each send waits for its timeout, and a page of large messages would wait for 125 of these in turn.
+        return maySend() && !IsClusterDown
+            && (await target.Store.ReadLargeAsync(row, token).ConfigureAwait(false) is not { } whole
+                || await SendOneAsync(whole, token).ConfigureAwait(false));
     }
 
     /// <summary>True: the next row of its key may follow.</summary>

@@ -73,7 +73,7 @@ internal sealed class RowInsert
     private static object ParameterOf(DbContext db, RocketMQRow row, IProperty column, int index)
     {
         var value = column.PropertyInfo is { } member ? member.GetValue(row) : AddedColumns.ValueOf(column);
-        return SqlValues.ParameterOf(db, column, value, index);
+        return ParameterOf(db, column, value, index);
     }
 
     private string SqlFor(int rows)
@@ -91,5 +91,15 @@ internal sealed class RowInsert
         }
 
         return db.Database.ExecuteSqlRawAsync(sql, parameters, token);
+    }
+
+    /// <summary>Passes the value of a column to SQL. The application's conventions may convert it.</summary>
+    public static object ParameterOf(DbContext db, IProperty column, object? value, int index)
+    {
+        var mapping = column.GetRelationalTypeMapping();
+        // EF maps these texts and numbers by itself, and would copy a parameter.
+        if (value is not null && column.PropertyInfo is not null && mapping.Converter is null) return value;
+        using var command = db.Database.GetDbConnection().CreateCommand();
+        return mapping.CreateParameter(command, $"column{index}", value, column.IsNullable);
     }
 }

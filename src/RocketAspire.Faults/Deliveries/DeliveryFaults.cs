@@ -37,10 +37,22 @@ internal sealed class DeliveryFaults(IDeliveryPlan plan)
             if (processor.Code == RequestCode.ConsumerSendMsgBack) sendBack = processor;
             return processor.Code is RequestCode.PullMessage or RequestCode.LitePullMessage or RequestCode.GetConsumerListByGroup
                 or RequestCode.PopMessage or RequestCode.PopLiteMessage or RequestCode.AckMessage or RequestCode.BatchAckMessage
-                ? new Faulty(this, processor, () => node() is { } running ? new DeliveringBroker(running, sendBack!) : null, respond)
+                ? Wrap(processor, () => node() is { } running ? new DeliveringBroker(running, sendBack!) : null, respond)
                 : processor;
         };
     }
+
+    private Processor Wrap(
+        IRequestProcessor inner, Func<DeliveringBroker?> broker, Action<RemotingConnection, RemotingCommand, RemotingCommand> respond) =>
+        new(inner.Code, (connection, request, token) =>
+        {
+            // Also without faults: they may begin while this request is held.
+            if (connection.GetTag<IHeldAnswerSender>() is null)
+                connection.SetTag<IHeldAnswerSender>(new Held(this, connection, broker, respond));
+            return IsNeeded && broker() is { } running
+                ? ProcessAsync(running, inner, connection, request, token)
+                : inner.ProcessAsync(connection, request, token);
+        });
 
     private async ValueTask<RemotingCommand?> ProcessAsync(
         DeliveringBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
@@ -96,24 +108,6 @@ internal sealed class DeliveryFaults(IDeliveryPlan plan)
         finally
         {
             Interlocked.Decrement(ref _filtering);
-        }
-    }
-
-    private sealed class Faulty(
-        DeliveryFaults faults, IRequestProcessor inner, Func<DeliveringBroker?> broker,
-        Action<RemotingConnection, RemotingCommand, RemotingCommand> respond) : IRequestProcessor
-    {
-        public int Code => inner.Code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            // Also without faults: they may begin while this request is held.
-            if (connection.GetTag<IHeldAnswerSender>() is null)
-                connection.SetTag<IHeldAnswerSender>(new Held(faults, connection, broker, respond));
-            return faults.IsNeeded && broker() is { } running
-                ? faults.ProcessAsync(running, inner, connection, request, cancellationToken)
-                : inner.ProcessAsync(connection, request, cancellationToken);
         }
     }
 

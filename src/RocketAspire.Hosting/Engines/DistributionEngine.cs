@@ -84,9 +84,9 @@ internal sealed class DistributionEngine : NodeEngine
                     + $"{_java.Major}: set JAVA_HOME to Java 8, or take a later RocketMQ"
             );
         }
-        JavaShim.Write(dataPath, _java);
-        Launcher.Write(dataPath);
-        if (TriesOffsetsRepair(topology)) RepairScript.Write(dataPath, _java);
+        NodeScripts.WriteJava(dataPath, _java);
+        NodeScripts.WriteLauncher(dataPath);
+        if (TriesOffsetsRepair(topology)) NodeScripts.WriteRepair(dataPath, _java);
         if (topology.Access is null || _home.Release >= ApacheRelease.FirstWithUsers) return;
         foreach (var broker in topology.Brokers) _home.CopyLogSettingsTo(Path.Combine(dataPath, broker.Name));
     }
@@ -106,10 +106,11 @@ internal sealed class DistributionEngine : NodeEngine
         var log = plan().Broker is null ? "namesrv.log" : "broker.log";
         var resource = App.AddResource(new RocketMQProcessResource(name, plan().Identity, "sh", plan().DataPath))
             .WithArgs(context => AddAll(
-                context.Args, [Launcher.PathIn(plan().DataPath), OrderlyEnd.Seconds, Home(), ScriptOf(plan()), "-c", plan().ConfigFile]))
+                context.Args,
+                [NodeScripts.LauncherIn(plan().DataPath), OrderlyEnd.Seconds, Home(), ScriptOf(plan()), "-c", plan().ConfigFile]))
             .WithEnvironment(RocketMQHome.Variable, _home.Path)
-            .WithEnvironment(JavaHome, () => JavaShim.HomeIn(plan().DataPath))
-            .WithEnvironment(SearchPath, () => JavaShim.BinIn(plan().DataPath) + Path.PathSeparator + Given(SearchPath))
+            .WithEnvironment(JavaHome, () => NodeScripts.JavaHomeIn(plan().DataPath))
+            .WithEnvironment(SearchPath, () => NodeScripts.JavaBinIn(plan().DataPath) + Path.PathSeparator + Given(SearchPath))
             .WithEnvironment(OwnOptions, () =>
                 AccessOption(plan())
                 + JvmOptions.Of(_home.Release, Heap(), _java?.Major ?? JavaRuntime.Oldest, Home(), Given(OwnOptions)))
@@ -126,7 +127,7 @@ internal sealed class DistributionEngine : NodeEngine
     {
         if (node.Broker is null) return _home.NameServerScript;
         var isRepaired = node.Identity.Cluster.Topology is { } topology && TriesOffsetsRepair(topology);
-        return isRepaired ? RepairScript.PathIn(node.DataPath) : _home.BrokerScript;
+        return isRepaired ? NodeScripts.RepairIn(node.DataPath) : _home.BrokerScript;
     }
 
     /// <summary>ACL 1.0 reads its files below this folder. The distribution's own folder has sample accounts with known secrets.</summary>

@@ -83,9 +83,6 @@ internal sealed record NodeCommand(
         );
     }
 
-    /// <summary>
-    /// The dashboard opens a table as text. People and programs share Aspire's command line tool, so its JSON has the table in lines.
-    /// </summary>
     /// <summary>Kill, pause and resume, with what they do to a node of this kind.</summary>
     public static IEnumerable<NodeCommand> OfRun(IRocketMQNode node, Effect kill, Effect pause, Effect resume) =>
     [
@@ -97,6 +94,32 @@ internal sealed record NodeCommand(
         new(Resume, "Resume", resume.Description, resume.Run, shown => shown.IsRunning && node.State.IsPaused),
     ];
 
+    /// <summary>Returns when Aspire has seen the end, because the node can start again only then.</summary>
+    /// <param name="kill">Throws <see cref="InvalidOperationException"/> when it has no effect.</param>
+    public static async Task KillAsync(IRocketMQNode node, ExecuteCommandContext context, Func<Task> kill)
+    {
+        var before = node.State;
+        // A probe may miss the node before the kill returns.
+        node.Cluster.NodeStates.NoteKilled(node, wasKilled: true);
+        try
+        {
+            await kill().ConfigureAwait(false);
+        }
+        catch (InvalidOperationException)
+        {
+            node.Cluster.NodeStates.NoteKilled(node, before.WasKilled);
+            throw;
+        }
+
+        var feed = ClusterParts.Of(context.Services, node.Cluster).Feed;
+        await feed.WaitAsync(node, IsOver, context.CancellationToken).ConfigureAwait(false);
+
+        bool IsOver(NodeReport report) => report.Phase != NodePhase.Running || report.Run != before.Run;
+    }
+
+    /// <summary>
+    /// The dashboard opens a table as text. People and programs share Aspire's command line tool, so its JSON has the table in lines.
+    /// </summary>
     private static CommandResultData DataOf(CommandOutcome outcome, ExecuteCommandContext context)
     {
         var answer = new JsonObject([KeyValuePair.Create<string, JsonNode?>("done", outcome.Done), .. outcome.Details]);
@@ -159,5 +182,5 @@ internal sealed record NodeCommand(
         where problem is not null
         select (argument.Input.Name, problem);
 
-        public sealed record Effect(string Description, Func<ExecuteCommandContext, Task<CommandOutcome>> Run);
+    public sealed record Effect(string Description, Func<ExecuteCommandContext, Task<CommandOutcome>> Run);
 }

@@ -43,7 +43,7 @@ internal sealed class ProcessCommands(IRocketMQNode node)
     private async Task<CommandOutcome> KillAsync(ExecuteCommandContext context)
     {
         var processId = ProcessIdOf(node.State.Run);
-        await NodeKill.RunAsync(node, context, Kill).ConfigureAwait(false);
+        await NodeCommand.KillAsync(node, context, Kill).ConfigureAwait(false);
         return Outcome($"{node.Name} is killed. Its data stays; 'start' starts it again.", processId);
 
         Task Kill()

@@ -5,6 +5,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 using RocketAspire.Production.Publishing.Hosts;

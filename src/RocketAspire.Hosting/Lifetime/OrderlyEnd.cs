@@ -4,6 +4,7 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using RocketAspire.Client;
 using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Lifetime;

@@ -4,6 +4,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Hosting.Lifetime;
 
@@ -56,24 +57,17 @@ internal sealed class StartChecks(RocketMQClusterResource cluster) : IDisposable
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         if (_plan.Problem is { } problem) throw problem;
-        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            if (_isPrepared || cluster.Topology is not { } topology) return;
-            // The engine writes files that the containers of the lock's holder have mounted.
-            if (!cluster.IsDataTemporary) _lock.Take(cluster.DataPath);
-            await _plan.Engine.PrepareAsync(topology, cluster.DataPath, cancellationToken).ConfigureAwait(false);
-            DataFolder.Write(_plan.Planned!, cluster.DataPath, cluster.Notices.Warn);
-            var toldLater = _plan.Engine.TriesOffsetsRepair(topology) ? ReleaseDefects.OffsetsNotCopied : null;
-            foreach (var line in PlannedDefects.Warnings(topology.Abilities, TraitsOf(topology), toldLater))
-                cluster.Notices.WarnOfPart(line);
-            if (_plan.Engine.ExposureWarning is { } exposure) cluster.Notices.WarnOfPart(exposure);
-            _isPrepared = true;
-        }
-        finally
-        {
-            _gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, cancellationToken).ConfigureAwait(false);
+        if (_isPrepared || cluster.Topology is not { } topology) return;
+        // The engine writes files that the containers of the lock's holder have mounted.
+        if (!cluster.IsDataTemporary) _lock.Take(cluster.DataPath);
+        await _plan.Engine.PrepareAsync(topology, cluster.DataPath, cancellationToken).ConfigureAwait(false);
+        DataFolder.Write(_plan.Planned!, cluster.DataPath, cluster.Notices.Warn);
+        var toldLater = _plan.Engine.TriesOffsetsRepair(topology) ? ReleaseDefects.OffsetsNotCopied : null;
+        foreach (var line in PlannedDefects.Warnings(topology.Abilities, TraitsOf(topology), toldLater))
+            cluster.Notices.WarnOfPart(line);
+        if (_plan.Engine.ExposureWarning is { } exposure) cluster.Notices.WarnOfPart(exposure);
+        _isPrepared = true;
     }
 
     private static void ThrowIfTaken(string? problem)

@@ -14,7 +14,7 @@ internal sealed class ClusterDeployment(
     public async Task PrepareAsync(PipelineStepContext context)
     {
         await target.CheckAsync(new DeployContext(context)).ConfigureAwait(false);
-        await ServicesGuard.DemandOwnAsync(context, cluster, plan.Run).ConfigureAwait(false);
+        await DeployStep.DemandOwnServicesAsync(context, cluster, plan.Run).ConfigureAwait(false);
         if (!plan.WritesLate) await folder.WriteAsync(context).ConfigureAwait(false);
     }
 

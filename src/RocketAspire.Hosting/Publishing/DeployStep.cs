@@ -3,6 +3,7 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Production.Deploying;
+using RocketAspire.Production.Targets.Compose;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -11,7 +12,7 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
 {
     public async Task<StartResult> RunAsync(PipelineStepContext context)
     {
-        await ServicesGuard.DemandOwnAsync(context, cluster, plan.Run).ConfigureAwait(false);
+        await DemandOwnServicesAsync(context, cluster, plan.Run).ConfigureAwait(false);
         if (plan.Reached is not null)
             await DeploymentCache.NoteDerivedAsync(context, nameServers.Name, plan.Reached.NameServers).ConfigureAwait(false);
 
@@ -58,5 +59,20 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
         return new(
             $"the services of this environment can't reach {cluster.Resource.Name}; name a cluster that runs with PublishAsExisting, "
             + $"or give its name servers as Parameters__{nameServers.Name.Replace('-', '_')}{ofSeveral}");
+    }
+
+    /// <summary>Staging must not replace the services of production, wherever its cluster runs.</summary>
+    /// <exception cref="RocketMQSettingException">Aspire would replace the Compose services of another environment.</exception>
+    public static async Task DemandOwnServicesAsync(
+        PipelineStepContext context, IResourceBuilder<RocketMQClusterResource> cluster, PipelineRun run)
+    {
+        if (ApplicationEnvironment.Of(context.Model) != PublishTarget.Compose) return;
+        if (run.IsClusterAlone) return;
+
+        var app = cluster.ApplicationBuilder;
+        var names = ServiceConnections.ServicesOf(app, cluster.Resource).ConvertAll(static service => service.Name);
+        var step = new DeployContext(context);
+        var services = new ComposeServices(step, new ComposeSite(step), names);
+        await services.DemandOwnAsync(DeployContext.ApplicationOf(app).Environment).ConfigureAwait(false);
     }
 }

@@ -1,14 +1,17 @@
+using System.Diagnostics;
 using System.Globalization;
 using Aspire.Hosting;
 using Microsoft.Extensions.Configuration;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Standalone;
 
 /// <summary>What Aspire has to know before an AppHost's builder exists: whether there is a dashboard, and where.</summary>
 internal static class BuilderOptions
 {
+    private const string DotnetRun = "dotnet";
     private const string RandomPorts = "DcpPublisher:RandomizePorts";
     private const string ToolProcess = "ASPIRE_CLI_PID";
     private const string PlainAllowed = "ASPIRE_ALLOW_UNSECURED_TRANSPORT";
@@ -60,7 +63,7 @@ internal static class BuilderOptions
     /// Aspire watches its own command line tool, and ends when that was killed: <c>dotnet run</c> is watched in the same way.
     /// </summary>
     private static IEnumerable<string> EndsWithDotnetRun(ConfigurationManager configuration) =>
-        configuration[ToolProcess] is null && ParentProcess.DotnetRunId() is { } id
+        configuration[ToolProcess] is null && DotnetRunId() is { } id
             ? [string.Create(CultureInfo.InvariantCulture, $"--{ToolProcess}={id}")]
             : [];
 
@@ -78,4 +81,20 @@ internal static class BuilderOptions
     }
 
     private static string Url(int port) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}");
+
+    /// <summary>The id of <c>dotnet run</c>; null when something else started the AppHost, which may outlive that.</summary>
+    /// <remarks>Null on Windows too, where <c>dotnet run</c> puts the AppHost into a job that ends with it.</remarks>
+    private static int? DotnetRunId()
+    {
+        if (SystemProcesses.Current.ParentId is not { } id) return null;
+        try
+        {
+            using var parent = Process.GetProcessById(id);
+            return parent.ProcessName == DotnetRun ? id : null;
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
 }

@@ -8,7 +8,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Asks, kills and starts the brokers of a check. It repeats a question that fails, because nodes come and go.</summary>
-internal sealed class TestedBrokers : IAsyncDisposable
+internal sealed class TestedBrokers(SurvivalScope scope) : IAsyncDisposable
 {
     /// <summary>Longer than a synchronous master waits for its slave.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
@@ -16,19 +16,11 @@ internal sealed class TestedBrokers : IAsyncDisposable
     /// <summary>The slaves of RocketMQ 5 copy topics and groups once a minute.</summary>
     private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(90);
 
-    private readonly SurvivalScope _scope;
-    private readonly RocketMQConnection _connection;
+    private readonly RocketMQConnection _connection = ClusterReadiness.Of(scope.Cluster.Resource).Connect(RequestTimeout);
 
-    public TestedBrokers(SurvivalScope scope)
-    {
-        _scope = scope;
-        _connection = ClusterReadiness.Of(scope.Cluster.Resource).Connect(RequestTimeout);
-        Messages = new(scope.Cluster.Resource, _connection);
-    }
+    public RemoteMessages Messages => field ??= new(scope.Cluster.Resource, _connection);
 
-    public RemoteMessages Messages { get; }
-
-    public IEnumerable<RocketMQNodeHandle> Nodes => _scope.Cluster.Nodes.Where(static node => !node.Resource.IsNameServer);
+    public IEnumerable<RocketMQNodeHandle> Nodes => scope.Cluster.Nodes.Where(static node => !node.Resource.IsNameServer);
 
     /// <summary>Returns the master or leader of each broker group.</summary>
     public static List<BrokerReading> MastersOf(ClusterReading reading) =>
@@ -40,14 +32,14 @@ internal sealed class TestedBrokers : IAsyncDisposable
 
     /// <summary>Waits until <paramref name="whyNot"/> returns null. A request that fails counts as a reason.</summary>
     public Task UntilAsync(string what, Func<ClusterReading, Task<string?>> whyNot, CancellationToken token) =>
-        _scope.UntilAsync(what, _scope.AtLeast(ShortestLimit), () => AskAsync(whyNot, token), token);
+        scope.UntilAsync(what, scope.AtLeast(ShortestLimit), () => AskAsync(whyNot, token), token);
 
     /// <returns>The answer of <paramref name="whyNot"/>, or why a request has failed.</returns>
     public async Task<string?> AskAsync(Func<ClusterReading, Task<string?>> whyNot, CancellationToken token)
     {
         try
         {
-            var reading = await ClusterReading.BeginAsync(_scope.Cluster.Resource, _connection, token).ConfigureAwait(false);
+            var reading = await ClusterReading.BeginAsync(scope.Cluster.Resource, _connection, token).ConfigureAwait(false);
             return await whyNot(reading).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterReading.IsFault(e))
@@ -116,21 +108,21 @@ internal sealed class TestedBrokers : IAsyncDisposable
         }
     }
 
-    public Task KillAsync(IEnumerable<RocketMQNodeHandle> nodes) => Task.WhenAll(nodes.Select(node => node.KillAsync(_scope.Stopping)));
+    public Task KillAsync(IEnumerable<RocketMQNodeHandle> nodes) => Task.WhenAll(nodes.Select(node => node.KillAsync(scope.Stopping)));
 
     /// <summary>Starts the brokers that have ended, and waits until each group acknowledges messages.</summary>
     public async Task StartAllAsync()
     {
-        await Task.WhenAll(Nodes.Select(node => node.StartAsync(_scope.Stopping))).ConfigureAwait(false);
-        await UntilWritableAsync(_scope.Stopping).ConfigureAwait(false);
+        await Task.WhenAll(Nodes.Select(node => node.StartAsync(scope.Stopping))).ConfigureAwait(false);
+        await UntilWritableAsync(scope.Stopping).ConfigureAwait(false);
     }
 
     public async Task UntilWritableAsync(CancellationToken token)
     {
-        await _scope.Cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
-        var waits = await _scope.Cluster.OpenAsync(token).ConfigureAwait(false);
+        await scope.Cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
+        var waits = await scope.Cluster.OpenAsync(token).ConfigureAwait(false);
         await using (waits.ConfigureAwait(false))
-            await Task.WhenAll(_scope.Cluster.Groups.Select(group => waits.UntilWritableAsync(group, token))).ConfigureAwait(false);
+            await Task.WhenAll(scope.Cluster.Groups.Select(group => waits.UntilWritableAsync(group, token))).ConfigureAwait(false);
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Lifetime;
+using RocketAspire.Client;
 
 namespace RocketAspire.Hosting.Workarounds;
 

@@ -6,32 +6,24 @@ using RocketAspire.Remoting;
 namespace RocketAspire.NameServer.Controllers;
 
 /// <summary>Forwards administrators' queries to the masters of groups in controller mode, with the administrator's account.</summary>
-internal sealed class ControlledGroups
+internal sealed class ControlledGroups(RouteTable routes, RemotingClient client)
 {
     // Less than the three seconds that mqadmin waits; a hand-over takes longer than an answer.
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(2.8);
 
-    private readonly RouteTable _routes;
-    private readonly RemotingClient _client;
-
     // Also of nodes that are gone; a master has the number 0 at the name server and is in it from before or by its own word.
     private readonly ConcurrentDictionary<(string BrokerName, long Id), string> _addresses = new();
 
-    public ControlledGroups(RouteTable routes, RemotingClient client)
+    public void Note(BrokerRegistration broker)
     {
-        _routes = routes;
-        _client = client;
-        routes.Registered += broker =>
-        {
-            if (broker.BrokerId != BrokerData.MasterId) _addresses[(broker.BrokerName, broker.BrokerId)] = broker.Address;
-        };
+        if (broker.BrokerId != BrokerData.MasterId) _addresses[(broker.BrokerName, broker.BrokerId)] = broker.Address;
     }
 
     /// <param name="asked">The administrator's request, whose signature the broker checks.</param>
     public async Task<GroupAnswer> DescribeAsync(string brokerName, RemotingCommand asked, CancellationToken cancellationToken)
     {
-        var nodes = _routes.Members("", brokerName).BrokerAddrs;
+        var nodes = routes.Members("", brokerName).BrokerAddrs;
         if (nodes.TryGetValue(BrokerData.MasterId, out var master))
         {
             var answer = await AskAsync(master, RequestCode.ControllerGetSyncStateData, asked, QueryTimeout, cancellationToken)
@@ -59,7 +51,7 @@ internal sealed class ControlledGroups
         AskAsync(master, RequestCode.ControllerElectMaster, asked, HandOverTimeout, cancellationToken);
 
     public string? AddressOf(string brokerName, long id) =>
-        _addresses.GetValueOrDefault((brokerName, id)) ?? _routes.Members("", brokerName).BrokerAddrs.GetValueOrDefault(id);
+        _addresses.GetValueOrDefault((brokerName, id)) ?? routes.Members("", brokerName).BrokerAddrs.GetValueOrDefault(id);
 
     /// <summary>Forgets the nodes of these numbers, or of all, unless they live.</summary>
     /// <param name="ids">None: all.</param>
@@ -77,7 +69,7 @@ internal sealed class ControlledGroups
         if (asked is not null)
         {
             // The name server has the master under 0, so only its own answer tells which node it is.
-            var living = _routes.Members("", brokerName).BrokerAddrs;
+            var living = routes.Members("", brokerName).BrokerAddrs;
             var group = await DescribeAsync(brokerName, asked, cancellationToken).ConfigureAwait(false);
             if (living.ContainsKey(BrokerData.MasterId) && group.Replicas?.MasterBrokerId is null)
                 return $"the master of {brokerName} doesn't tell its number; try again";
@@ -111,7 +103,7 @@ internal sealed class ControlledGroups
         try
         {
             var question = RemotingCommand.CreateRequest(code, asked.ExtFields, asked.Body);
-            return await _client.InvokeAsync(address, question, timeout, cancellationToken).ConfigureAwait(false);
+            return await client.InvokeAsync(address, question, timeout, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
         {

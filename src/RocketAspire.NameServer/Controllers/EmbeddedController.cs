@@ -26,7 +26,9 @@ internal sealed class EmbeddedController(RemotingServer server, RemotingClient c
         try
         {
             var logger = loggerFactory.CreateLogger<EmbeddedController>();
-            var table = Table(new(options, new ControllerPeers(options, client), new ControlledGroups(routes, client)));
+            var groups = new ControlledGroups(routes, client);
+            routes.Registered += groups.Note;
+            var table = Table(new(options, new ControllerPeers(options, client), groups));
             var dispatcher = new RequestDispatcher(table, logger);
             var server = await RemotingServer
                 .StartAsync([new IPEndPoint(address, options.Self.Port)], dispatcher, remoting, loggerFactory, cancellationToken)

@@ -9,9 +9,8 @@ namespace RocketAspire.NameServer.Processors;
 
 /// <summary>REGISTER_BROKER (103): a node's addresses and topics; slaves learn their master from the answer.</summary>
 internal sealed class RegisterBrokerProcessor(RouteTable routes, KvConfigTable kv, SettingsTable settings, ILogger logger)
-    : ImmediateProcessor(RequestCode.RegisterBroker)
 {
-    protected override RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
+    public RemotingCommand Process(RemotingConnection connection, RemotingCommand request)
     {
         var fields = new HeaderReader(request.ExtFields);
         var (name, address, cluster) = (fields.Text("brokerName"), fields.Text("brokerAddr"), fields.Text("clusterName"));

@@ -46,15 +46,7 @@ internal sealed class LinuxPorts : SystemPorts
         {
             var parts = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (parts.Length < 10 || parts[3] != "0A") continue;
-            var colon = parts[1].LastIndexOf(':');
-            if (
-                colon > 0
-                && int.TryParse(parts[1].AsSpan(colon + 1), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var local)
-                && local == port
-            )
-            {
-                inodes.Add($"socket:[{parts[9]}]");
-            }
+            if (parts[1].EndsWith($":{port:X4}", StringComparison.Ordinal)) inodes.Add($"socket:[{parts[9]}]");
         }
     }
 

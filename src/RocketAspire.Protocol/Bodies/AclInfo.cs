@@ -22,7 +22,7 @@ public sealed record PolicyInfo(string? PolicyType, IReadOnlyList<PolicyEntryInf
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/AclInfo.java
 /// </remarks>
-public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies)
+public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies) : IFastJsonObject
 {
     public const string UserPrefix = "User:";
     public const string Custom = "Custom";
@@ -30,25 +30,12 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
     public const string Allow = "Allow";
     public const string Deny = "Deny";
 
-    internal byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    internal byte[] Encode() => FastJsonWriter.Encode(this);
 
-    internal static byte[] EncodeList(IEnumerable<AclInfo> acls)
-    {
-        var json = new FastJsonWriter();
-        json.StartArray();
-        foreach (var acl in acls) acl.Write(json);
-        json.EndArray();
-        return json.ToArray();
-    }
+    internal static byte[] EncodeList(IEnumerable<AclInfo> acls) => FastJsonWriter.Encode(acls);
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.StartArray("policies");
         foreach (var policy in Policies)
         {
@@ -62,7 +49,6 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
 
         json.EndArray();
         json.Property("subject", Subject);
-        json.EndObject();
     }
 
     private static void Write(FastJsonWriter json, PolicyEntryInfo entry)
@@ -81,26 +67,11 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
     /// <summary>An empty body is an empty list.</summary>
     internal static List<AclInfo> DecodeList(ReadOnlySpan<byte> body) => body.IsEmpty ? [] : FastJson.Parse(body).AsList(Read);
 
-    internal static AclInfo Read(FastJsonElement acl)
-    {
-        var policies = new List<PolicyInfo>();
-        foreach (var policy in acl["policies"].Items)
-        {
-            var entries = new List<PolicyEntryInfo>();
-            foreach (var entry in policy["entries"].Items)
-            {
-                entries.Add(
-                    new(
-                        entry["resource"].AsString(),
-                        entry["actions"].AsStrings(),
-                        entry["sourceIps"].AsStrings(),
-                        entry["decision"].AsString()
-                    )
-                );
-            }
-            policies.Add(new(policy["policyType"].AsString(), entries));
-        }
+    internal static AclInfo Read(FastJsonElement acl) => new(acl["subject"].AsString(), acl["policies"].AsList(ReadPolicy));
 
-        return new(acl["subject"].AsString(), policies);
-    }
+    private static PolicyInfo ReadPolicy(FastJsonElement policy) =>
+        new(policy["policyType"].AsString(), policy["entries"].AsList(ReadEntry));
+
+    private static PolicyEntryInfo ReadEntry(FastJsonElement entry) =>
+        new(entry["resource"].AsString(), entry["actions"].AsStrings(), entry["sourceIps"].AsStrings(), entry["decision"].AsString());
 }

@@ -55,23 +55,22 @@ internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> A
     public static BatchAckBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var acks = new List<BatchAck>();
-        foreach (var item in json["acks"].Items)
-        {
-            var start = Field(item, "so", "startOffset").AsInt64();
-            acks.Add(new(
-                Field(item, "c", "consumerGroup").AsString() ?? "",
-                Field(item, "t", "topic").AsString() ?? "",
-                Field(item, "r", "retry").AsString() ?? "0",
-                start,
-                Field(item, "q", "queueId").AsInt32(),
-                Field(item, "rq", "reviveQueueId").AsInt32(),
-                Field(item, "pt", "popTime").AsInt64(),
-                Field(item, "it", "invisibleTime").AsInt64(),
-                FromBits(start, Field(item, "b", "bitSet").AsString())));
-        }
+        return new(json["brokerName"].AsString() ?? "", json["acks"].AsList(ReadAck));
+    }
 
-        return new(json["brokerName"].AsString() ?? "", acks);
+    private static BatchAck ReadAck(FastJsonElement item)
+    {
+        var start = Field(item, "so", "startOffset").AsInt64();
+        return new(
+            Field(item, "c", "consumerGroup").AsString() ?? "",
+            Field(item, "t", "topic").AsString() ?? "",
+            Field(item, "r", "retry").AsString() ?? "0",
+            start,
+            Field(item, "q", "queueId").AsInt32(),
+            Field(item, "rq", "reviveQueueId").AsInt32(),
+            Field(item, "pt", "popTime").AsInt64(),
+            Field(item, "it", "invisibleTime").AsInt64(),
+            FromBits(start, Field(item, "b", "bitSet").AsString()));
     }
 
     private static FastJsonElement Field(FastJsonElement json, string name, string longName) =>

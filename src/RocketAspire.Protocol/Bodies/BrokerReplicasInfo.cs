@@ -13,14 +13,7 @@ internal sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartObject("replicasInfoTable");
-        foreach (var (name, group) in Groups)
-        {
-            json.Key(name);
-            group.Write(json);
-        }
-
-        json.EndObject();
+        json.Map("replicasInfoTable", Groups);
         return json.EndBody();
     }
 

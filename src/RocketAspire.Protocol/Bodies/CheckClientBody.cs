@@ -8,12 +8,7 @@ internal sealed record CheckClientBody(string ClientId, string Group, Subscripti
         var json = FastJsonWriter.StartBody();
         json.Property("clientId", ClientId);
         json.Property("group", Group);
-        if (Subscription is not null)
-        {
-            json.Key("subscriptionData");
-            Subscription.Write(json);
-        }
-
+        json.Property("subscriptionData", Subscription);
         return json.EndBody();
     }
 

@@ -7,16 +7,14 @@ namespace RocketAspire.Client;
 /// <param name="ClientAddr">ip:port as the broker sees it.</param>
 /// <param name="Language">Upper-case name.</param>
 /// <param name="Version">Ordinal of Apache's MQVersion.</param>
-public sealed record ClientConnection(string ClientId, string ClientAddr, string Language, int Version)
+public sealed record ClientConnection(string ClientId, string ClientAddr, string Language, int Version) : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("clientAddr", ClientAddr);
         json.Property("clientId", ClientId);
         json.Property("language", Language);
         json.Property("version", Version);
-        json.EndObject();
     }
 
     internal static ClientConnection Read(FastJsonElement json) => new(
@@ -24,15 +22,6 @@ public sealed record ClientConnection(string ClientId, string ClientAddr, string
         json["clientAddr"].AsString() ?? "",
         json["language"].AsString() ?? "OTHER",
         json["version"].AsInt32());
-
-    internal static void WriteSet(FastJsonWriter json, IEnumerable<ClientConnection> connections)
-    {
-        json.StartArray("connectionSet");
-        foreach (var connection in connections) connection.Write(json);
-        json.EndArray();
-    }
-
-    internal static List<ClientConnection> ReadSet(FastJsonElement json) => json["connectionSet"].AsList(Read);
 }
 
 /// <summary>Answer to GET_CONSUMER_CONNECTION_LIST (203).</summary>
@@ -55,17 +44,12 @@ public sealed record ConsumerConnections
     internal byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        ClientConnection.WriteSet(json, Connections);
+        json.Property("connectionSet", Connections);
         json.Property("consumeFromWhere", ConsumeFromWhere);
         json.Property("consumeType", ConsumeType);
         json.Property("messageModel", MessageModel);
         json.StartObject("subscriptionTable");
-        foreach (var subscription in Subscriptions)
-        {
-            json.Key(subscription.Topic);
-            subscription.Write(json);
-        }
-
+        foreach (var subscription in Subscriptions) json.Property(subscription.Topic, subscription);
         json.EndObject();
         return json.EndBody();
     }
@@ -77,7 +61,7 @@ public sealed record ConsumerConnections
         foreach (var (_, value) in json["subscriptionTable"].Properties) subscriptions.Add(SubscriptionData.Read(value));
         return new ConsumerConnections
         {
-            Connections = ClientConnection.ReadSet(json),
+            Connections = json["connectionSet"].AsList(ClientConnection.Read),
             Subscriptions = subscriptions,
             ConsumeType = json["consumeType"].AsString() ?? "",
             MessageModel = json["messageModel"].AsString() ?? "",

@@ -16,14 +16,7 @@ public sealed record ClusterInfo
     internal byte[] Encode(bool quoteKeys)
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
-        json.StartObject("brokerAddrTable");
-        foreach (var (name, broker) in BrokerAddrTable)
-        {
-            json.Key(name);
-            broker.Write(json);
-        }
-
-        json.EndObject();
+        json.Map("brokerAddrTable", BrokerAddrTable);
         json.StartObject("clusterAddrTable");
         foreach (var (cluster, brokers) in ClusterAddrTable) json.Property(cluster, brokers);
         json.EndObject();

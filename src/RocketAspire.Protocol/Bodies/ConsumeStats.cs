@@ -1,17 +1,11 @@
 namespace RocketAspire.Protocol.Bodies;
 
-internal sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
+internal sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps) : IFastJsonObject
 {
-    public byte[] Encode(bool quoteKeys)
-    {
-        var json = new FastJsonWriter(quoteKeys);
-        Write(json);
-        return json.ToArray();
-    }
+    public byte[] Encode(bool quoteKeys) => FastJsonWriter.Encode(this, quoteKeys);
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("consumeTps", ConsumeTps);
         json.StartObject("offsetTable");
         foreach (var (queue, offset) in Queues)
@@ -25,7 +19,6 @@ internal sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, Con
             json.EndObject();
         }
 
-        json.EndObject();
         json.EndObject();
     }
 

@@ -22,9 +22,7 @@ internal sealed record ConsumeStatsList(
         foreach (var (group, stats) in Groups)
         {
             json.StartObject();
-            json.StartArray(group);
-            foreach (var one in stats) one.Write(json);
-            json.EndArray();
+            json.Property(group, stats);
             json.EndObject();
         }
 

@@ -21,8 +21,7 @@ internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
             json.Property("consumeTimeStamp", span.ConsumeTimeStamp);
             json.Property("delayTime", span.DelayTimeMs);
             json.Property("maxTimeStamp", span.MaxTimeStamp);
-            json.Key("messageQueue");
-            span.Queue.Write(json);
+            json.Property("messageQueue", span.Queue);
             json.Property("minTimeStamp", span.MinTimeStamp);
             json.EndObject();
         }
@@ -31,22 +30,12 @@ internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
         return json.EndBody();
     }
 
-    public static ConsumeTimeSpans Decode(ReadOnlySpan<byte> body)
-    {
-        var spans = new List<QueueTimeSpan>();
-        foreach (var item in FastJson.Parse(body)["consumeTimeSpanSet"].Items)
-        {
-            spans.Add(
-                new(
-                    MessageQueue.Read(item["messageQueue"]),
-                    item["minTimeStamp"].AsInt64(),
-                    item["maxTimeStamp"].AsInt64(),
-                    item["consumeTimeStamp"].AsInt64(),
-                    item["delayTime"].AsInt64()
-                )
-            );
-        }
+    public static ConsumeTimeSpans Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["consumeTimeSpanSet"].AsList(ReadSpan));
 
-        return new(spans);
-    }
+    private static QueueTimeSpan ReadSpan(FastJsonElement item) => new(
+        MessageQueue.Read(item["messageQueue"]),
+        item["minTimeStamp"].AsInt64(),
+        item["maxTimeStamp"].AsInt64(),
+        item["consumeTimeStamp"].AsInt64(),
+        item["delayTime"].AsInt64());
 }

@@ -21,25 +21,9 @@ internal static class ConsumerOffsets
     )
     {
         var json = FastJsonWriter.StartBody(quoteKeys: true);
-        if (version is not null)
-        {
-            json.Key("dataVersion");
-            version.Write(json);
-        }
-
+        json.Property("dataVersion", version);
         json.StartObject("offsetTable");
-        foreach (var ((topic, group), queues) in table)
-        {
-            json.StartObject(topic + Separator + group);
-            foreach (var (queue, offset) in queues)
-            {
-                json.Key(queue);
-                json.Value(offset);
-            }
-
-            json.EndObject();
-        }
-
+        foreach (var ((topic, group), queues) in table) json.Map(topic + Separator + group, queues);
         json.EndObject();
         return json.EndBody();
     }

@@ -1,7 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>One queue as its consumer sees it. Times are Unix milliseconds, offsets are in messages.</summary>
-internal sealed record ProcessQueueInfo
+internal sealed record ProcessQueueInfo : IFastJsonObject
 {
     public long CommitOffset { get; init; }
 
@@ -23,9 +23,8 @@ internal sealed record ProcessQueueInfo
 
     public long LastConsumeTimestamp { get; init; }
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("cachedMsgCount", CachedMsgCount);
         json.Property("cachedMsgMaxOffset", CachedMsgMaxOffset);
         json.Property("cachedMsgMinOffset", CachedMsgMinOffset);
@@ -40,7 +39,6 @@ internal sealed record ProcessQueueInfo
         json.Property("transactionMsgMaxOffset", 0L);
         json.Property("transactionMsgMinOffset", 0L);
         json.Property("tryUnlockTimes", 0L);
-        json.EndObject();
     }
 
     internal static ProcessQueueInfo Read(FastJsonElement json) => new()
@@ -66,18 +64,16 @@ internal sealed record ConsumeStatus(
     double ConsumeOKTPS,
     double ConsumeFailedTPS,
     long ConsumeFailedMsgs
-)
+) : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("consumeFailedMsgs", ConsumeFailedMsgs);
         json.Property("consumeFailedTPS", ConsumeFailedTPS);
         json.Property("consumeOKTPS", ConsumeOKTPS);
         json.Property("consumeRT", ConsumeRT);
         json.Property("pullRT", PullRT);
         json.Property("pullTPS", PullTPS);
-        json.EndObject();
     }
 
     internal static ConsumeStatus Read(FastJsonElement json) => new(
@@ -113,24 +109,13 @@ internal sealed record ConsumerRunningInfo
         foreach (var (queue, info) in Queues)
         {
             queue.WriteKey(json);
-            info.Write(json);
+            json.Value(info);
         }
 
         json.EndObject();
-        json.StartObject("properties");
-        foreach (var (name, value) in Properties.OrderBy(static pair => pair.Key, StringComparer.Ordinal)) json.Property(name, value);
-        json.EndObject();
-        json.StartObject("statusTable");
-        foreach (var (topic, status) in Status)
-        {
-            json.Key(topic);
-            status.Write(json);
-        }
-
-        json.EndObject();
-        json.StartArray("subscriptionSet");
-        foreach (var subscription in Subscriptions) subscription.Write(json);
-        json.EndArray();
+        json.Map("properties", Properties.OrderBy(static pair => pair.Key, StringComparer.Ordinal));
+        json.Map("statusTable", Status);
+        json.Property("subscriptionSet", Subscriptions);
         return json.EndBody();
     }
 

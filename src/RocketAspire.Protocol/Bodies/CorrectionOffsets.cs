@@ -12,14 +12,7 @@ internal sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
     public byte[] Encode(bool quoteKeys)
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
-        json.StartObject("correctionOffsets");
-        foreach (var (queueId, offset) in Offsets)
-        {
-            json.Key(queueId);
-            json.Value(offset);
-        }
-
-        json.EndObject();
+        json.Map("correctionOffsets", Offsets);
         return json.EndBody();
     }
 

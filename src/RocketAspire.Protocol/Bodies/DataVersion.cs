@@ -7,29 +7,22 @@ namespace RocketAspire.Protocol.Bodies;
 /// </remarks>
 /// <param name="Timestamp">Milliseconds since 1970 of the last change.</param>
 /// <param name="StateVersion">5.x: the term in which the change was made; 0 and unwritten in 4.x.</param>
-internal sealed record DataVersion(long Timestamp, long Counter, long StateVersion = 0)
+internal sealed record DataVersion(long Timestamp, long Counter, long StateVersion = 0) : IFastJsonObject
 {
     public static DataVersion Zero { get; } = new(0, 0);
 
     /// <summary>The version after one more change at that time (milliseconds since 1970).</summary>
     public DataVersion Next(long nowMs) => this with { Timestamp = nowMs, Counter = Counter + 1 };
 
-    public byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    public byte[] Encode() => FastJsonWriter.Encode(this);
 
     public static DataVersion Decode(ReadOnlySpan<byte> json) => Read(FastJson.Parse(json));
 
-    public void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("counter", Counter);
         if (StateVersion != 0) json.Property("stateVersion", StateVersion);
         json.Property("timestamp", Timestamp);
-        json.EndObject();
     }
 
     /// <summary>Zero for an absent one.</summary>

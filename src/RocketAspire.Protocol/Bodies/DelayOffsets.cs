@@ -8,14 +8,7 @@ internal static class DelayOffsets
     public static byte[] Encode(IEnumerable<KeyValuePair<int, long>> offsets)
     {
         var json = FastJsonWriter.StartBody(quoteKeys: true);
-        json.StartObject("offsetTable");
-        foreach (var (level, offset) in offsets)
-        {
-            json.Key(level);
-            json.Value(offset);
-        }
-
-        json.EndObject();
+        json.Map("offsetTable", offsets);
         return json.EndBody();
     }
 

@@ -4,16 +4,10 @@ using System.Text;
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>A value inside a parsed text. <c>default</c> is an absent one: every reader then gives its fallback.</summary>
-internal readonly struct FastJsonElement
+internal readonly struct FastJsonElement(FastJsonDocument document, int index)
 {
-    private readonly FastJsonDocument? _document;
-    private readonly int _index;
-
-    internal FastJsonElement(FastJsonDocument document, int index)
-    {
-        _document = document;
-        _index = index;
-    }
+    private readonly FastJsonDocument? _document = document;
+    private readonly int _index = index;
 
     public FastJsonKind Kind =>
         _document is null ? FastJsonKind.Undefined
@@ -176,19 +170,12 @@ internal readonly struct FastJsonElement
     }
 
     /// <summary>Walks pairs without allocating.</summary>
-    public struct PropertyEnumerable
+    public struct PropertyEnumerable(FastJsonElement element)
     {
-        private readonly FastJsonDocument? _document;
-        private readonly int _end;
-        private int _next;
+        private readonly FastJsonDocument? _document = element._document;
+        private readonly int _end = element.Kind == FastJsonKind.Object ? element.Token.Next : 0;
+        private int _next = element._index + 1;
         private int _key;
-
-        internal PropertyEnumerable(FastJsonElement element)
-        {
-            _document = element.Kind == FastJsonKind.Object ? element._document : null;
-            _next = element._index + 1;
-            _end = _document is null ? 0 : element.Token.Next;
-        }
 
         public readonly PropertyEnumerable GetEnumerator() => this;
 
@@ -205,19 +192,12 @@ internal readonly struct FastJsonElement
     }
 
     /// <summary>Walks elements without allocating.</summary>
-    public struct ItemEnumerable
+    public struct ItemEnumerable(FastJsonElement element)
     {
-        private readonly FastJsonDocument? _document;
-        private readonly int _end;
-        private int _next;
+        private readonly FastJsonDocument? _document = element._document;
+        private readonly int _end = element.Kind == FastJsonKind.Array ? element.Token.Next : 0;
+        private int _next = element._index + 1;
         private int _current;
-
-        internal ItemEnumerable(FastJsonElement element)
-        {
-            _document = element.Kind == FastJsonKind.Array ? element._document : null;
-            _next = element._index + 1;
-            _end = _document is null ? 0 : element.Token.Next;
-        }
 
         public readonly ItemEnumerable GetEnumerator() => this;
 

@@ -1,35 +1,50 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 
 namespace RocketAspire.Protocol.Bodies;
+
+/// <summary>A type that is a JSON object in a body. <see cref="FastJsonWriter"/> writes the braces.</summary>
+internal interface IFastJsonObject
+{
+    void WriteProperties(FastJsonWriter json);
+}
 
 /// <summary>
 /// Writes JSON as Java's fastjson does: no blanks, nulls left out by <see cref="Property(string, string)"/>, and keys of maps that
 /// aren't strings either bare (<c>{0:"a"}</c>, fastjson's default) or quoted, which is what a standard parser needs.
 /// The caller writes fields in alphabetical order, as fastjson sorts them.
 /// </summary>
-internal sealed class FastJsonWriter
+internal sealed class FastJsonWriter(bool quoteKeys = false, ArrayBufferWriter<byte>? buffer = null)
 {
     private static readonly SearchValues<char> NeedsEscape = SearchValues.Create(
         "\"\\\u0000\u0001\u0002\u0003\u0004\u0005\u0006\u0007\u0008\u0009\u000a\u000b\u000c\u000d\u000e\u000f\u0010\u0011\u0012\u0013\u0014\u0015\u0016\u0017\u0018\u0019\u001a\u001b\u001c\u001d\u001e\u001f\u007f\u2028\u2029"
     );
 
-    private readonly ArrayBufferWriter<byte> _buffer;
+    private readonly ArrayBufferWriter<byte> _buffer = buffer ?? new(256);
     private bool _needsComma;
 
-    public FastJsonWriter(bool quoteKeys = false, ArrayBufferWriter<byte>? buffer = null)
-    {
-        QuoteKeys = quoteKeys;
-        _buffer = buffer ?? new ArrayBufferWriter<byte>(256);
-    }
-
-    public bool QuoteKeys { get; }
+    public bool QuoteKeys => quoteKeys;
 
     public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
 
     public byte[] ToArray() => _buffer.WrittenSpan.ToArray();
+
+    public static byte[] Encode(IFastJsonObject value, bool quoteKeys = false)
+    {
+        var json = new FastJsonWriter(quoteKeys);
+        json.Value(value);
+        return json.ToArray();
+    }
+
+    public static byte[] Encode(IEnumerable<IFastJsonObject> values)
+    {
+        var json = new FastJsonWriter();
+        json.Value(values);
+        return json.ToArray();
+    }
 
     /// <summary>A writer inside the one object that a body consists of. <see cref="EndBody"/> ends it.</summary>
     public static FastJsonWriter StartBody(bool quoteKeys = false)
@@ -133,6 +148,20 @@ internal sealed class FastJsonWriter
         _needsComma = true;
     }
 
+    public void Value(IFastJsonObject value)
+    {
+        StartObject();
+        value.WriteProperties(this);
+        EndObject();
+    }
+
+    public void Value(IEnumerable<IFastJsonObject> values)
+    {
+        StartArray();
+        foreach (var value in values) Value(value);
+        EndArray();
+    }
+
     public void Null() => Literal("null"u8);
 
     /// <summary>JSON made elsewhere, as one value.</summary>
@@ -169,6 +198,55 @@ internal sealed class FastJsonWriter
         StartArray(key);
         foreach (var value in values) Value(value);
         EndArray();
+    }
+
+    /// <inheritdoc cref="Property(string, string)"/>
+    public void Property(string key, IFastJsonObject? value)
+    {
+        if (value is null) return;
+        Key(key);
+        Value(value);
+    }
+
+    public void Property(string key, IEnumerable<IFastJsonObject> values)
+    {
+        Key(key);
+        Value(values);
+    }
+
+    public void Numbers<T>(string key, IEnumerable<T> values)
+        where T : IBinaryInteger<T>
+    {
+        StartArray(key);
+        foreach (var value in values) Value(long.CreateChecked(value));
+        EndArray();
+    }
+
+    public void Map<T>(string key, IEnumerable<KeyValuePair<string, T>> values)
+        where T : IFastJsonObject
+    {
+        StartObject(key);
+        foreach (var (name, value) in values) Property(name, value);
+        EndObject();
+    }
+
+    public void Map(string key, IEnumerable<KeyValuePair<string, string>> values)
+    {
+        StartObject(key);
+        foreach (var (name, value) in values) Property(name, value);
+        EndObject();
+    }
+
+    public void Map(string key, IEnumerable<KeyValuePair<int, long>> values)
+    {
+        StartObject(key);
+        foreach (var (number, value) in values)
+        {
+            Key(number);
+            Value(value);
+        }
+
+        EndObject();
     }
 
     private void Open(byte bracket)

@@ -3,7 +3,7 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Client;
 
 /// <summary>The copies of one group's log.</summary>
-public sealed record GroupReplicas
+public sealed record GroupReplicas : IFastJsonObject
 {
     /// <summary>Null while the group has no master.</summary>
     public long? MasterBrokerId { get; init; }
@@ -21,16 +21,14 @@ public sealed record GroupReplicas
 
     public IReadOnlyList<ReplicaIdentity> NotInSync { get; init; } = [];
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
-        Write(json, "inSyncReplicas", InSync);
-        if (MasterAddress is not null) json.Property("masterAddress", MasterAddress);
+        json.Property("inSyncReplicas", InSync);
+        json.Property("masterAddress", MasterAddress);
         if (MasterBrokerId is { } master) json.Property("masterBrokerId", master);
         if (MasterEpoch is { } epoch) json.Property("masterEpoch", epoch);
-        Write(json, "notInSyncReplicas", NotInSync);
+        json.Property("notInSyncReplicas", NotInSync);
         if (SyncStateSetEpoch is { } setEpoch) json.Property("syncStateSetEpoch", setEpoch);
-        json.EndObject();
     }
 
     internal static GroupReplicas Read(FastJsonElement json) => new()
@@ -39,34 +37,23 @@ public sealed record GroupReplicas
         MasterAddress = json["masterAddress"].AsString(),
         MasterEpoch = json["masterEpoch"] is { IsAbsent: false } epoch ? epoch.AsInt32() : null,
         SyncStateSetEpoch = json["syncStateSetEpoch"] is { IsAbsent: false } setEpoch ? setEpoch.AsInt32() : null,
-        InSync = ReadAll(json["inSyncReplicas"]),
-        NotInSync = ReadAll(json["notInSyncReplicas"]),
+        InSync = json["inSyncReplicas"].AsList(ReplicaIdentity.Read),
+        NotInSync = json["notInSyncReplicas"].AsList(ReplicaIdentity.Read),
     };
-
-    private static void Write(FastJsonWriter json, string name, IReadOnlyList<ReplicaIdentity> replicas)
-    {
-        json.StartArray(name);
-        foreach (var replica in replicas) replica.Write(json);
-        json.EndArray();
-    }
-
-    private static List<ReplicaIdentity> ReadAll(FastJsonElement json) => json.AsList(ReplicaIdentity.Read);
 }
 
 /// <summary>One copy.</summary>
 /// <param name="BrokerId">Its number, which it keeps when it becomes the master; from 1 on.</param>
 /// <param name="Address"><c>ip:port</c>.</param>
 /// <param name="IsAlive">Whether its master, or a controller, hears it.</param>
-public sealed record ReplicaIdentity(string BrokerName, long BrokerId, string Address, bool IsAlive)
+public sealed record ReplicaIdentity(string BrokerName, long BrokerId, string Address, bool IsAlive) : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("alive", IsAlive);
         json.Property("brokerAddress", Address);
         json.Property("brokerId", BrokerId);
         json.Property("brokerName", BrokerName);
-        json.EndObject();
     }
 
     internal static ReplicaIdentity Read(FastJsonElement json) =>

@@ -10,7 +10,7 @@ namespace RocketAspire.Client;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/subscription/GroupRetryPolicy.java
 /// </remarks>
-public sealed record GroupRetryPolicy
+public sealed record GroupRetryPolicy : IFastJsonObject
 {
     private const string CustomizedType = "CUSTOMIZED";
     private const string ExponentialType = "EXPONENTIAL";
@@ -28,15 +28,12 @@ public sealed record GroupRetryPolicy
     /// <summary>Null: not set; its defaults count.</summary>
     public CustomizedRetryPolicy? Customized { get; init; }
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         if (Customized is { } customized)
         {
             json.StartObject("customizedRetryPolicy");
-            json.StartArray("next");
-            foreach (var wait in customized.NextMs) json.Value(wait);
-            json.EndArray();
+            json.Numbers("next", customized.NextMs);
             json.EndObject();
         }
 
@@ -50,7 +47,6 @@ public sealed record GroupRetryPolicy
         }
 
         json.Property("type", IsExponential ? ExponentialType : CustomizedType);
-        json.EndObject();
     }
 
     internal static GroupRetryPolicy Read(FastJsonElement json)

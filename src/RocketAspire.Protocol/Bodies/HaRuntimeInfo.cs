@@ -23,11 +23,8 @@ public sealed record HaRuntimeInfo
     internal byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.Key("haClientRuntimeInfo");
-        (Client ?? new HaClientInfo(null, 0, 0, 0, 0)).Write(json);
-        json.StartArray("haConnectionInfo");
-        foreach (var connection in Connections) connection.Write(json);
-        json.EndArray();
+        json.Property("haClientRuntimeInfo", Client ?? new HaClientInfo(null, 0, 0, 0, 0));
+        json.Property("haConnectionInfo", Connections);
         json.Property("inSyncSlaveNums", Connections.Count(static connection => connection.InSync));
         json.Property("master", IsMaster);
         json.Property("masterCommitLogMaxOffset", MasterCommitLogMaxOffset);
@@ -55,17 +52,16 @@ public sealed record HaRuntimeInfo
 /// <param name="BytesPerSecond">Sent to it, in the last second.</param>
 /// <param name="SentTo">Where the next piece begins.</param>
 public sealed record HaConnectionInfo(string Address, long AckOffset, long Diff, bool InSync, long BytesPerSecond, long SentTo)
+    : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("addr", Address);
         json.Property("diff", Diff);
         json.Property("inSync", InSync);
         json.Property("slaveAckOffset", AckOffset);
         json.Property("transferFromWhere", SentTo);
         json.Property("transferredByteInSecond", BytesPerSecond);
-        json.EndObject();
     }
 
     internal static HaConnectionInfo Read(FastJsonElement json) => new(
@@ -80,18 +76,17 @@ public sealed record HaConnectionInfo(string Address, long AckOffset, long Diff,
 /// <param name="LastWriteMs">When it reported to the master, likewise.</param>
 /// <param name="BytesPerSecond">Received in the last second.</param>
 public sealed record HaClientInfo(string? MasterAddress, long MaxOffset, long LastReadMs, long LastWriteMs, long BytesPerSecond)
+    : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("activated", LastReadMs > 0);
         json.Property("lastReadTimestamp", LastReadMs);
         json.Property("lastWriteTimestamp", LastWriteMs);
-        if (MasterAddress is not null) json.Property("masterAddr", MasterAddress);
+        json.Property("masterAddr", MasterAddress);
         json.Property("masterFlushOffset", -1);
         json.Property("maxOffset", MaxOffset);
         json.Property("transferredByteInSecond", BytesPerSecond);
-        json.EndObject();
     }
 
     internal static HaClientInfo Read(FastJsonElement json) =>

@@ -17,9 +17,7 @@ internal sealed record HeartbeatData
     {
         var json = FastJsonWriter.StartBody();
         json.Property("clientID", ClientId);
-        json.StartArray("consumerDataSet");
-        foreach (var consumer in Consumers) consumer.Write(json);
-        json.EndArray();
+        json.Property("consumerDataSet", Consumers);
         json.StartArray("producerDataSet");
         foreach (var group in Producers)
         {
@@ -46,7 +44,7 @@ internal sealed record HeartbeatData
     }
 }
 
-internal sealed record ConsumerData
+internal sealed record ConsumerData : IFastJsonObject
 {
     public string GroupName { get; init; } = "";
 
@@ -62,18 +60,14 @@ internal sealed record ConsumerData
 
     public bool UnitMode { get; init; }
 
-    public void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("consumeFromWhere", ConsumeFromWhere);
         json.Property("consumeType", ConsumeType);
         json.Property("groupName", GroupName);
         json.Property("messageModel", MessageModel);
-        json.StartArray("subscriptionDataSet");
-        foreach (var subscription in Subscriptions) subscription.Write(json);
-        json.EndArray();
+        json.Property("subscriptionDataSet", Subscriptions);
         json.Property("unitMode", UnitMode);
-        json.EndObject();
     }
 
     public static ConsumerData Read(FastJsonElement json)

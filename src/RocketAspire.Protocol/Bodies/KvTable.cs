@@ -10,9 +10,7 @@ internal sealed record KvTable(IReadOnlyDictionary<string, string> Table)
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartObject("table");
-        foreach (var (key, value) in Table) json.Property(key, value);
-        json.EndObject();
+        json.Map("table", Table);
         return json.EndBody();
     }
 

@@ -7,8 +7,7 @@ internal sealed record LockBatchBody(string ConsumerGroup, string ClientId, IRea
         var json = FastJsonWriter.StartBody();
         json.Property("clientId", ClientId);
         json.Property("consumerGroup", ConsumerGroup);
-        json.Key("mqSet");
-        LockedQueuesBody.WriteQueues(json, Queues);
+        json.Property("mqSet", Queues);
         return json.EndBody();
     }
 
@@ -18,7 +17,7 @@ internal sealed record LockBatchBody(string ConsumerGroup, string ClientId, IRea
         return new(
             json["consumerGroup"].AsString() ?? "",
             json["clientId"].AsString() ?? "",
-            LockedQueuesBody.ReadQueues(json["mqSet"]));
+            json["mqSet"].AsList(MessageQueue.Read));
     }
 }
 
@@ -28,19 +27,9 @@ internal sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.Key("lockOKMQSet");
-        WriteQueues(json, Queues);
+        json.Property("lockOKMQSet", Queues);
         return json.EndBody();
     }
 
-    public static LockedQueuesBody Decode(ReadOnlySpan<byte> body) => new(ReadQueues(FastJson.Parse(body)["lockOKMQSet"]));
-
-    internal static void WriteQueues(FastJsonWriter json, IReadOnlyList<MessageQueue> queues)
-    {
-        json.StartArray();
-        foreach (var queue in queues) queue.Write(json);
-        json.EndArray();
-    }
-
-    internal static List<MessageQueue> ReadQueues(FastJsonElement json) => json.AsList(MessageQueue.Read);
+    public static LockedQueuesBody Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["lockOKMQSet"].AsList(MessageQueue.Read));
 }

@@ -6,7 +6,7 @@ namespace RocketAspire.Client;
 /// <param name="Topic">The topic's name.</param>
 /// <param name="BrokerName">The name of the broker group that stores the queue.</param>
 /// <param name="QueueId">The queue's number within the topic on that broker group, starting at 0.</param>
-public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) : IComparable<MessageQueue>
+public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) : IComparable<MessageQueue>, IFastJsonObject
 {
     /// <summary>Orders queues by topic, broker name and queue id. Clients in all languages use this order to assign queues.</summary>
     public int CompareTo(MessageQueue? other)
@@ -20,22 +20,15 @@ public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) 
 
     public override string ToString() => $"{Topic}@{BrokerName}:{QueueId}";
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("brokerName", BrokerName);
         json.Property("queueId", QueueId);
         json.Property("topic", Topic);
-        json.EndObject();
     }
 
     /// <summary>As the key of a map: Java's fastjson writes the whole object there.</summary>
-    internal void WriteKey(FastJsonWriter json)
-    {
-        var key = new FastJsonWriter();
-        Write(key);
-        json.ObjectKey(key.Written.Span);
-    }
+    internal void WriteKey(FastJsonWriter json) => json.ObjectKey(FastJsonWriter.Encode(this));
 
     internal static MessageQueue Read(FastJsonElement json) =>
         new(json["topic"].AsString() ?? "", json["brokerName"].AsString() ?? "", json["queueId"].AsInt32());

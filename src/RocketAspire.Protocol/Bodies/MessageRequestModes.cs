@@ -8,28 +8,21 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/SetMessageRequestModeRequestBody.java
 /// </remarks>
-internal sealed record MessageRequestMode(string Topic, string ConsumerGroup, string Mode, int PopShareQueueNum)
+internal sealed record MessageRequestMode(string Topic, string ConsumerGroup, string Mode, int PopShareQueueNum) : IFastJsonObject
 {
     public const string Pull = "PULL";
     public const string Pop = "POP";
 
-    public byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    public byte[] Encode() => FastJsonWriter.Encode(this);
 
     public static MessageRequestMode Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
-    public void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("consumerGroup", ConsumerGroup);
         json.Property("mode", Mode);
         json.Property("popShareQueueNum", PopShareQueueNum);
         json.Property("topic", Topic);
-        json.EndObject();
     }
 
     public static MessageRequestMode Read(FastJsonElement json) =>
@@ -56,11 +49,7 @@ internal static class MessageRequestModes
         {
             json.StartObject(topic.Key);
             foreach (var mode in topic.OrderBy(static mode => mode.ConsumerGroup, StringComparer.Ordinal))
-            {
-                json.Key(mode.ConsumerGroup);
-                mode.Write(json);
-            }
-
+                json.Property(mode.ConsumerGroup, mode);
             json.EndObject();
         }
 

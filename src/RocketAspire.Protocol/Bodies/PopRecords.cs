@@ -45,9 +45,7 @@ internal sealed record PopCheckPointBody
         json.Property("bm", 0);
         json.Property("bn", BrokerName);
         json.Property("c", Group);
-        json.StartArray("d");
-        foreach (var offset in Offsets) json.Value((long)offset);
-        json.EndArray();
+        json.Numbers("d", Offsets);
         json.Property("it", InvisibleTime);
         json.Property("n", Count);
         if (IsChange || Next > 0) json.Property("next", Next);
@@ -114,13 +112,7 @@ internal sealed record PopAckBody
     {
         var json = FastJsonWriter.StartBody();
         json.Property("ao", AckOffsets.Count == 1 ? AckOffsets[0] : -1);
-        if (AckOffsets.Count != 1)
-        {
-            json.StartArray("aol");
-            foreach (var offset in AckOffsets) json.Value(offset);
-            json.EndArray();
-        }
-
+        if (AckOffsets.Count != 1) json.Numbers("aol", AckOffsets);
         json.Property("bn", BrokerName);
         json.Property("c", Group);
         json.Property("pt", PopTime);

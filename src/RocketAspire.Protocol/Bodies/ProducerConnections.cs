@@ -5,9 +5,10 @@ internal sealed record ProducerConnections(IReadOnlyList<ClientConnection> Conne
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        ClientConnection.WriteSet(json, Connections);
+        json.Property("connectionSet", Connections);
         return json.EndBody();
     }
 
-    public static ProducerConnections Decode(ReadOnlySpan<byte> body) => new(ClientConnection.ReadSet(FastJson.Parse(body)));
+    public static ProducerConnections Decode(ReadOnlySpan<byte> body) =>
+        new(FastJson.Parse(body)["connectionSet"].AsList(ClientConnection.Read));
 }

@@ -43,25 +43,14 @@ public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<Pr
     internal static ProducerTableInfo Decode(ReadOnlySpan<byte> body)
     {
         var groups = new SortedDictionary<string, IReadOnlyList<ProducerInfo>>(StringComparer.Ordinal);
-        foreach (var (key, value) in FastJson.Parse(body)["data"].Properties)
-        {
-            var producers = new List<ProducerInfo>();
-            foreach (var item in value.Items)
-            {
-                producers.Add(
-                    new(
-                        item["clientId"].AsString() ?? "",
-                        item["remoteIP"].AsString() ?? "",
-                        item["language"].AsString() ?? "",
-                        item["version"].AsInt32(),
-                        item["lastUpdateTimestamp"].AsInt64()
-                    )
-                );
-            }
-
-            groups[key.AsString() ?? ""] = producers;
-        }
-
+        foreach (var (key, value) in FastJson.Parse(body)["data"].Properties) groups[key.AsString() ?? ""] = value.AsList(ReadProducer);
         return new(groups);
     }
+
+    private static ProducerInfo ReadProducer(FastJsonElement item) => new(
+        item["clientId"].AsString() ?? "",
+        item["remoteIP"].AsString() ?? "",
+        item["language"].AsString() ?? "",
+        item["version"].AsInt32(),
+        item["lastUpdateTimestamp"].AsInt64());
 }

@@ -13,10 +13,8 @@ internal sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consu
         foreach (var (client, consumer) in Consumers)
         {
             json.StartObject();
-            json.Key("client");
-            client.Write(json);
-            json.Key("consumer");
-            consumer.Write(json);
+            json.Property("client", client);
+            json.Property("consumer", consumer);
             json.EndObject();
         }
 

@@ -45,8 +45,7 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
             foreach (var (queue, mode) in Assignments)
             {
                 json.StartObject();
-                json.Key("messageQueue");
-                queue.Write(json);
+                json.Property("messageQueue", queue);
                 json.Property("mode", mode);
                 json.EndObject();
             }

@@ -42,12 +42,7 @@ public sealed record QueryConsumeQueueBody
         }
 
         json.EndArray();
-        if (Subscription is not null)
-        {
-            json.Key("subscriptionData");
-            Subscription.Write(json);
-        }
-
+        json.Property("subscriptionData", Subscription);
         return json.EndBody();
     }
 

@@ -33,8 +33,7 @@ internal sealed record RegisterBrokerBody
         if (compressed) return EncodeCompressed();
         var json = FastJsonWriter.StartBody();
         json.Property("filterServerList", FilterServers);
-        json.Key("topicConfigSerializeWrapper");
-        TopicConfigs.Write(json);
+        json.Property("topicConfigSerializeWrapper", TopicConfigs);
         return json.EndBody();
     }
 

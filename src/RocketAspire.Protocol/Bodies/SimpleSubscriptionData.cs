@@ -7,16 +7,14 @@ namespace RocketAspire.Client;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/subscription/SimpleSubscriptionData.java
 /// </remarks>
-public sealed record SimpleSubscriptionData(string? Topic, string? ExpressionType, string? Expression, long Version)
+public sealed record SimpleSubscriptionData(string? Topic, string? ExpressionType, string? Expression, long Version) : IFastJsonObject
 {
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("expression", Expression);
         json.Property("expressionType", ExpressionType);
         json.Property("topic", Topic);
         json.Property("version", Version);
-        json.EndObject();
     }
 
     internal static SimpleSubscriptionData Read(FastJsonElement json) =>

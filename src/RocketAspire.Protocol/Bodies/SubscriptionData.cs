@@ -8,7 +8,7 @@ namespace RocketAspire.Client;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/heartbeat/SubscriptionData.java
 /// </remarks>
-public sealed record SubscriptionData
+public sealed record SubscriptionData : IFastJsonObject
 {
     public const string All = "*";
     public const string Tag = "TAG";
@@ -58,19 +58,15 @@ public sealed record SubscriptionData
         return true;
     }
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("classFilterMode", ClassFilterMode);
-        json.StartArray("codeSet");
-        foreach (var code in Codes) json.Value(code);
-        json.EndArray();
+        json.Numbers("codeSet", Codes);
         json.Property("expressionType", ExpressionType);
         json.Property("subString", SubString);
         json.Property("subVersion", SubVersion);
         json.Property("tagsSet", Tags);
         json.Property("topic", Topic);
-        json.EndObject();
     }
 
     internal static SubscriptionData Read(FastJsonElement json)

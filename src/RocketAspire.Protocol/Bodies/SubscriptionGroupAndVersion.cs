@@ -8,16 +8,8 @@ internal sealed record SubscriptionGroupAndVersion(DataVersion DataVersion, IRea
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.Key("dataVersion");
-        DataVersion.Write(json);
-        json.StartObject("subscriptionGroupTable");
-        foreach (var (name, group) in Groups)
-        {
-            json.Key(name);
-            group.Write(json);
-        }
-
-        json.EndObject();
+        json.Property("dataVersion", DataVersion);
+        json.Map("subscriptionGroupTable", Groups);
         return json.EndBody();
     }
 

@@ -9,7 +9,7 @@ namespace RocketAspire.Client;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/subscription/SubscriptionGroupConfig.java
 /// </remarks>
-public sealed record SubscriptionGroupConfig
+public sealed record SubscriptionGroupConfig : IFastJsonObject
 {
     public string GroupName { get; init; } = "";
 
@@ -51,21 +51,13 @@ public sealed record SubscriptionGroupConfig
     /// <summary>5.x attributes; null when there are none. In a request: changes, keys with their signs.</summary>
     public SortedDictionary<string, string>? Attributes { get; init; }
 
-    internal byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    internal byte[] Encode() => FastJsonWriter.Encode(this);
 
     internal static SubscriptionGroupConfig Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body), "");
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
-        json.StartObject("attributes");
-        foreach (var (key, value) in Attributes ?? []) json.Property(key, value);
-        json.EndObject();
+        json.Map("attributes", Attributes ?? []);
         json.Property("brokerId", BrokerId);
         json.Property("consumeBroadcastEnable", ConsumeBroadcastEnable);
         json.Property("consumeEnable", ConsumeEnable);
@@ -73,21 +65,13 @@ public sealed record SubscriptionGroupConfig
         json.Property("consumeMessageOrderly", ConsumeMessageOrderly);
         json.Property("consumeTimeoutMinute", ConsumeTimeoutMinute);
         json.Property("groupName", GroupName);
-        json.Key("groupRetryPolicy");
-        GroupRetryPolicy.Write(json);
+        json.Property("groupRetryPolicy", GroupRetryPolicy);
         json.Property("groupSysFlag", GroupSysFlag);
         json.Property("notifyConsumerIdsChangedEnable", NotifyConsumerIdsChangedEnable);
         json.Property("retryMaxTimes", RetryMaxTimes);
         json.Property("retryQueueNums", RetryQueueNums);
-        if (SubscriptionDataSet is { } subscriptions)
-        {
-            json.StartArray("subscriptionDataSet");
-            foreach (var subscription in subscriptions) subscription.Write(json);
-            json.EndArray();
-        }
-
+        if (SubscriptionDataSet is { } subscriptions) json.Property("subscriptionDataSet", subscriptions);
         json.Property("whichBrokerWhenConsumeSlowly", WhichBrokerWhenConsumeSlowly);
-        json.EndObject();
     }
 
     /// <param name="name">The name to use when the object lacks one (the key under which it stood).</param>

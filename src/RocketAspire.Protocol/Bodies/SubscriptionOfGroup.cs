@@ -11,12 +11,7 @@ internal sealed record SubscriptionOfGroup(string Group, string Topic, Subscript
     {
         var json = FastJsonWriter.StartBody();
         json.Property("group", Group);
-        if (Subscription is not null)
-        {
-            json.Key("subscriptionData");
-            Subscription.Write(json);
-        }
-
+        json.Property("subscriptionData", Subscription);
         json.Property("topic", Topic);
         return json.EndBody();
     }

@@ -22,7 +22,7 @@ public static class PermName
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/TopicConfig.java
 /// </remarks>
-public sealed record TopicConfig
+public sealed record TopicConfig : IFastJsonObject
 {
     public const int DefaultQueueNums = 16;
 
@@ -46,25 +46,13 @@ public sealed record TopicConfig
     /// <summary>5.x attributes such as message.type; null when there are none, and then not written.</summary>
     public SortedDictionary<string, string>? Attributes { get; init; }
 
-    internal byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    internal byte[] Encode() => FastJsonWriter.Encode(this);
 
     internal static TopicConfig Decode(ReadOnlySpan<byte> json) => Read(FastJson.Parse(json), "");
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
-        if (Attributes is { Count: > 0 } attributes)
-        {
-            json.StartObject("attributes");
-            foreach (var (key, value) in attributes) json.Property(key, value);
-            json.EndObject();
-        }
-
+        if (Attributes is { Count: > 0 } attributes) json.Map("attributes", attributes);
         json.Property("order", Order);
         json.Property("perm", Perm);
         json.Property("readQueueNums", ReadQueueNums);
@@ -72,7 +60,6 @@ public sealed record TopicConfig
         json.Property("topicName", TopicName);
         json.Property("topicSysFlag", TopicSysFlag);
         json.Property("writeQueueNums", WriteQueueNums);
-        json.EndObject();
     }
 
     /// <param name="name">The name to use when the object lacks one (the key under which it stood).</param>

@@ -7,35 +7,20 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/TopicConfigSerializeWrapper.java
 /// </remarks>
-internal sealed record TopicConfigAndVersion
+internal sealed record TopicConfigAndVersion : IFastJsonObject
 {
     public DataVersion DataVersion { get; init; } = DataVersion.Zero;
 
     public IReadOnlyDictionary<string, TopicConfig> TopicConfigTable { get; init; } = new Dictionary<string, TopicConfig>();
 
-    public byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    public byte[] Encode() => FastJsonWriter.Encode(this);
 
     public static TopicConfigAndVersion Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
-    public void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
-        json.Key("dataVersion");
-        DataVersion.Write(json);
-        json.StartObject("topicConfigTable");
-        foreach (var (name, topic) in TopicConfigTable)
-        {
-            json.Key(name);
-            topic.Write(json);
-        }
-
-        json.EndObject();
-        json.EndObject();
+        json.Property("dataVersion", DataVersion);
+        json.Map("topicConfigTable", TopicConfigTable);
     }
 
     public static TopicConfigAndVersion Read(FastJsonElement json)

@@ -7,7 +7,7 @@ namespace RocketAspire.Client;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/route/QueueData.java
 /// </remarks>
-public sealed record QueueData
+public sealed record QueueData : IFastJsonObject
 {
     public string BrokerName { get; init; } = "";
 
@@ -21,15 +21,13 @@ public sealed record QueueData
     /// <summary>Bits of <c>TopicSysFlag</c>.</summary>
     public int TopicSysFlag { get; init; }
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("brokerName", BrokerName);
         json.Property("perm", Perm);
         json.Property("readQueueNums", ReadQueueNums);
         json.Property("topicSysFlag", TopicSysFlag);
         json.Property("writeQueueNums", WriteQueueNums);
-        json.EndObject();
     }
 
     internal static QueueData Read(FastJsonElement json) => new()
@@ -48,7 +46,7 @@ public sealed record QueueData
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/route/BrokerData.java
 /// </remarks>
-public sealed record BrokerData
+public sealed record BrokerData : IFastJsonObject
 {
     public const long MasterId = 0;
 
@@ -67,9 +65,8 @@ public sealed record BrokerData
     /// <summary>The master's address, or null while the group has none.</summary>
     public string? MasterAddress => BrokerAddrs.GetValueOrDefault(MasterId);
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Key("brokerAddrs");
         BrokerMemberGroup.WriteAddresses(json, BrokerAddrs);
         json.Property("brokerName", BrokerName);
@@ -77,7 +74,6 @@ public sealed record BrokerData
         // 4.x has no such field; it is written only when it says something.
         if (EnableActingMaster) json.Property("enableActingMaster", true);
         json.Property("zoneName", ZoneName);
-        json.EndObject();
     }
 
     internal static BrokerData Read(FastJsonElement json) => new()
@@ -118,16 +114,12 @@ public sealed record TopicRouteData
     internal byte[] Encode(bool quoteKeys)
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
-        json.StartArray("brokerDatas");
-        foreach (var broker in BrokerDatas) broker.Write(json);
-        json.EndArray();
+        json.Property("brokerDatas", BrokerDatas);
         json.StartObject("filterServerTable");
         foreach (var (address, servers) in FilterServerTable) json.Property(address, servers);
         json.EndObject();
         json.Property("orderTopicConf", OrderTopicConf);
-        json.StartArray("queueDatas");
-        foreach (var queue in QueueDatas) queue.Write(json);
-        json.EndArray();
+        json.Property("queueDatas", QueueDatas);
         return json.EndBody();
     }
 

@@ -12,36 +12,23 @@ namespace RocketAspire.Client;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/UserInfo.java
 /// </remarks>
 public sealed record UserInfo(string? Username, string? Password = null, string? UserType = null, string? UserStatus = null)
+    : IFastJsonObject
 {
     public const string Super = "Super";
     public const string Normal = "Normal";
     public const string Enable = "enable";
     public const string Disable = "disable";
 
-    internal byte[] Encode()
-    {
-        var json = new FastJsonWriter();
-        Write(json);
-        return json.ToArray();
-    }
+    internal byte[] Encode() => FastJsonWriter.Encode(this);
 
-    internal static byte[] EncodeList(IEnumerable<UserInfo> users)
-    {
-        var json = new FastJsonWriter();
-        json.StartArray();
-        foreach (var user in users) user.Write(json);
-        json.EndArray();
-        return json.ToArray();
-    }
+    internal static byte[] EncodeList(IEnumerable<UserInfo> users) => FastJsonWriter.Encode(users);
 
-    internal void Write(FastJsonWriter json)
+    void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartObject();
         json.Property("password", Password);
         json.Property("userStatus", UserStatus);
         json.Property("userType", UserType);
         json.Property("username", Username);
-        json.EndObject();
     }
 
     internal static UserInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));

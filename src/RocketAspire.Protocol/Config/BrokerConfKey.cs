@@ -150,26 +150,17 @@ internal abstract class BrokerConfKey(string name, ConfKind kind)
 }
 
 /// <summary>A key whose values are of type <typeparamref name="T"/>: both reading and writing go through it.</summary>
-internal sealed class BrokerConfKey<T> : BrokerConfKey
+internal sealed class BrokerConfKey<T>(string name, ConfKind kind, T defaultValue, Func<string, T> parse, Func<T, string> format)
+    : BrokerConfKey(name, kind)
 {
-    private readonly Func<string, T> _parse;
-    private readonly Func<T, string> _format;
-
-    internal BrokerConfKey(string name, ConfKind kind, T defaultValue, Func<string, T> parse, Func<T, string> format) : base(name, kind)
-    {
-        DefaultValue = defaultValue;
-        _parse = parse;
-        _format = format;
-    }
-
     /// <summary>The value in force when the key isn't set (for a value that is worked out at start: its empty form).</summary>
-    public T DefaultValue { get; }
+    public T DefaultValue => defaultValue;
 
     /// <summary>Reads a value; an unset or broken one is <see cref="DefaultValue"/>.</summary>
-    public T Parse(string? text) => text is null || Check(text) is not null ? DefaultValue : _parse(WithinRange(text.Trim()));
+    public T Parse(string? text) => text is null || Check(text) is not null ? DefaultValue : parse(WithinRange(text.Trim()));
 
-    public KeyValuePair<string, string> With(T value) => new(Name, _format(value));
+    public KeyValuePair<string, string> With(T value) => new(Name, format(value));
 
     /// <summary>A value as a file writes it.</summary>
-    public string Format(T value) => _format(value);
+    public string Format(T value) => format(value);
 }

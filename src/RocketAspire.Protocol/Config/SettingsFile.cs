@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using RocketAspire.Protocol.Input;
 
@@ -49,12 +48,7 @@ internal sealed class SettingsFile
     /// <summary>Reads a file's bytes; the cost grows with their number only.</summary>
     public static SettingsFile Read(ReadOnlySpan<byte> content, SettingsCatalogue catalogue)
     {
-        if (content.Length > MaxBytes)
-        {
-            return Fail(
-                0, "size",
-                string.Create(CultureInfo.InvariantCulture, $"has {content.Length} bytes, and a settings file has at most {MaxBytes}"));
-        }
+        if (content.Length > MaxBytes) return Fail(0, "size", $"a settings file has at most {MaxBytes} bytes");
         var written = WrittenText.Decode(content);
         if (written.Text.Contains('\0', StringComparison.Ordinal))
             return Fail(0, EncodingKey, "holds zero bytes, so it is no text; save it as UTF-8");

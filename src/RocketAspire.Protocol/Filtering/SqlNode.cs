@@ -4,10 +4,10 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Protocol.Filtering;
 
 /// <summary>A part of a parsed expression. Evaluating it throws nothing: what can't be compared is <see cref="SqlValue.Error"/>.</summary>
-internal abstract class SqlNode
+internal abstract class SqlNode(int depth = 1)
 {
     /// <summary>Nested parts below it; bounded, since evaluation recurses.</summary>
-    public int Depth { get; protected init; } = 1;
+    public int Depth => depth;
 
     /// <summary>Gives true, false or null.</summary>
     public virtual bool IsBoolean => true;
@@ -38,125 +38,69 @@ internal sealed class SqlProperty(string name) : SqlNode
     }
 }
 
-internal sealed class SqlNegation : SqlNode
+internal sealed class SqlNegation(SqlNode operand) : SqlNode(operand.Depth + 1)
 {
-    private readonly SqlNode _operand;
-
-    public SqlNegation(SqlNode operand)
-    {
-        _operand = operand;
-        Depth = operand.Depth + 1;
-    }
-
     public override bool IsBoolean => false;
 
-    public override SqlValue Evaluate(ReadOnlySpan<byte> properties) => _operand.Evaluate(properties).Negate();
+    public override SqlValue Evaluate(ReadOnlySpan<byte> properties) => operand.Evaluate(properties).Negate();
 }
 
 /// <summary>A property where a truth value belongs: being a string it is never true.</summary>
-internal sealed class SqlBooleanCast : SqlNode
+internal sealed class SqlBooleanCast(SqlNode operand) : SqlNode(operand.Depth + 1)
 {
-    private readonly SqlNode _operand;
-
-    public SqlBooleanCast(SqlNode operand)
-    {
-        _operand = operand;
-        Depth = operand.Depth + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        var value = _operand.Evaluate(properties);
+        var value = operand.Evaluate(properties);
         return value.Kind is SqlKind.Null or SqlKind.Error or SqlKind.Boolean ? value : SqlValue.False;
     }
 }
 
-internal sealed class SqlNot : SqlNode
+internal sealed class SqlNot(SqlNode operand) : SqlNode(operand.Depth + 1)
 {
-    private readonly SqlNode _operand;
-
-    public SqlNot(SqlNode operand)
-    {
-        _operand = operand;
-        Depth = operand.Depth + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        var value = _operand.Evaluate(properties);
+        var value = operand.Evaluate(properties);
         return value.IsTrue ? SqlValue.False : value.IsFalse ? SqlValue.True : value;
     }
 }
 
 /// <summary>AND or OR of any number of parts, in their order: a row of them is no deeper than two.</summary>
-internal sealed class SqlLogic : SqlNode
+internal sealed class SqlLogic(bool isOr, SqlNode[] parts) : SqlNode(parts.Max(static part => part.Depth) + 1)
 {
-    private readonly bool _isOr;
-    private readonly SqlNode[] _parts;
-
-    public SqlLogic(bool isOr, SqlNode[] parts)
-    {
-        _isOr = isOr;
-        _parts = parts;
-        foreach (var part in parts) Depth = Math.Max(Depth, part.Depth + 1);
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
         var sawNull = false;
-        foreach (var part in _parts)
+        foreach (var part in parts)
         {
             var value = part.Evaluate(properties);
             if (value.IsError) return value;
-            if (_isOr ? value.IsTrue : value.IsFalse) return value;
+            if (isOr ? value.IsTrue : value.IsFalse) return value;
             sawNull |= value.IsNull;
         }
 
-        return sawNull ? SqlValue.Null : SqlValue.Of(!_isOr);
+        return sawNull ? SqlValue.Null : SqlValue.Of(!isOr);
     }
 }
 
-internal sealed class SqlEquality : SqlNode
+internal sealed class SqlEquality(SqlNode left, SqlNode right) : SqlNode(Math.Max(left.Depth, right.Depth) + 1)
 {
-    private readonly SqlNode _left;
-    private readonly SqlNode _right;
-
-    public SqlEquality(SqlNode left, SqlNode right)
-    {
-        _left = left;
-        _right = right;
-        Depth = Math.Max(left.Depth, right.Depth) + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        var left = _left.Evaluate(properties);
-        return left.IsError ? left : SqlValue.AreEqual(left, _right.Evaluate(properties));
+        var one = left.Evaluate(properties);
+        return one.IsError ? one : SqlValue.AreEqual(one, right.Evaluate(properties));
     }
 }
 
 /// <summary>One of &gt; &gt;= &lt; &lt;=.</summary>
-internal sealed class SqlOrder : SqlNode
+internal sealed class SqlOrder(SqlNode left, SqlNode right, Func<int, bool> wanted) : SqlNode(Math.Max(left.Depth, right.Depth) + 1)
 {
-    private readonly SqlNode _left;
-    private readonly SqlNode _right;
-    private readonly Func<int, bool> _wanted;
-
-    public SqlOrder(SqlNode left, SqlNode right, Func<int, bool> wanted)
-    {
-        _left = left;
-        _right = right;
-        _wanted = wanted;
-        Depth = Math.Max(left.Depth, right.Depth) + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        var left = _left.Evaluate(properties);
-        if (left.IsNull || left.IsError) return left;
-        var right = _right.Evaluate(properties);
-        if (right.IsNull || right.IsError) return right;
-        return SqlValue.TryOrder(left, right, out var order) ? SqlValue.Of(_wanted(order)) : SqlValue.Error;
+        var one = left.Evaluate(properties);
+        if (one.IsNull || one.IsError) return one;
+        var other = right.Evaluate(properties);
+        if (other.IsNull || other.IsError) return other;
+        return SqlValue.TryOrder(one, other, out var order) ? SqlValue.Of(wanted(order)) : SqlValue.Error;
     }
 }
 
@@ -164,33 +108,20 @@ internal sealed class SqlOrder : SqlNode
 /// [NOT] BETWEEN, with the results of two comparisons joined by AND (OR). It evaluates its operand once: twice would double the work with
 /// each level of nesting.
 /// </summary>
-internal sealed class SqlBetween : SqlNode
+internal sealed class SqlBetween(SqlNode operand, SqlNode low, SqlNode high, bool not)
+    : SqlNode(Math.Max(operand.Depth, Math.Max(low.Depth, high.Depth)) + 1)
 {
-    private readonly SqlNode _operand;
-    private readonly SqlNode _low;
-    private readonly SqlNode _high;
-    private readonly bool _not;
-
-    public SqlBetween(SqlNode operand, SqlNode low, SqlNode high, bool not)
-    {
-        _operand = operand;
-        _low = low;
-        _high = high;
-        _not = not;
-        Depth = Math.Max(operand.Depth, Math.Max(low.Depth, high.Depth)) + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        var value = _operand.Evaluate(properties);
+        var value = operand.Evaluate(properties);
         if (value.IsNull || value.IsError) return value;
-        var below = IsBeyond(value, _low.Evaluate(properties), -1);
+        var below = IsBeyond(value, low.Evaluate(properties), -1);
         if (below.IsError) return below;
-        if (below.IsTrue) return SqlValue.Of(_not);
-        var above = IsBeyond(value, _high.Evaluate(properties), 1);
+        if (below.IsTrue) return SqlValue.Of(not);
+        var above = IsBeyond(value, high.Evaluate(properties), 1);
         if (above.IsError) return above;
-        if (above.IsTrue) return SqlValue.Of(_not);
-        return below.IsNull || above.IsNull ? SqlValue.Null : SqlValue.Of(!_not);
+        if (above.IsTrue) return SqlValue.Of(not);
+        return below.IsNull || above.IsNull ? SqlValue.Null : SqlValue.Of(!not);
     }
 
     private static SqlValue IsBeyond(SqlValue value, SqlValue bound, int side) =>
@@ -212,27 +143,14 @@ internal sealed class SqlIn(SqlNode property, HashSet<string> values, bool not) 
 /// 5.x's CONTAINS, STARTSWITH and ENDSWITH. Without the property, or with an empty string to look for, both they and their opposites are
 /// false.
 /// </summary>
-internal sealed class SqlTextMatch : SqlNode
+internal sealed class SqlTextMatch(SqlNode operand, string search, Func<string, string, bool> matches, bool not)
+    : SqlNode(operand.Depth + 1)
 {
-    private readonly SqlNode _operand;
-    private readonly string _search;
-    private readonly Func<string, string, bool> _matches;
-    private readonly bool _not;
-
-    public SqlTextMatch(SqlNode operand, string search, Func<string, string, bool> matches, bool not)
-    {
-        _operand = operand;
-        _search = search;
-        _matches = matches;
-        _not = not;
-        Depth = operand.Depth + 1;
-    }
-
     public override SqlValue Evaluate(ReadOnlySpan<byte> properties)
     {
-        if (_search.Length == 0) return SqlValue.False;
-        var value = _operand.Evaluate(properties);
+        if (search.Length == 0) return SqlValue.False;
+        var value = operand.Evaluate(properties);
         if (value.IsError) return value;
-        return value.Kind == SqlKind.Text ? SqlValue.Of(_matches(value.Text, _search) != _not) : SqlValue.False;
+        return value.Kind == SqlKind.Text ? SqlValue.Of(matches(value.Text, search) != not) : SqlValue.False;
     }
 }

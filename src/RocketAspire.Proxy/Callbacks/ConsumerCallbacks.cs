@@ -12,17 +12,24 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Proxy.Callbacks;
 
-/// <summary>The questions of admin tools that a broker passes on to a consumer of this proxy.</summary>
+/// <summary>A broker's requests for a consumer of this proxy. Most are questions of admin tools.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/client/ClientActivity.java
 /// </remarks>
 internal sealed class ConsumerCallbacks(ClientTable clients, ClientQuestions questions, ProxyOptions options)
 {
+    public IRequestProcessor[] Processors =>
+    [
+        Processor.Of<GetConsumerRunningInfoRequestHeader>(RequestCode.GetConsumerRunningInfo, GetRunningInfoAsync),
+        Processor.Of<ConsumeMessageDirectlyRequestHeader>(RequestCode.ConsumeMessageDirectly, ConsumeDirectlyAsync),
+        Processor.Of<NotifyUnsubscribeLiteRequestHeader>(RequestCode.NotifyUnsubscribeLite, UnsubscribeLiteAsync),
+    ];
+
     /// <summary>
     /// GET_CONSUMER_RUNNING_INFO (307), from a broker: what is known of a client here and, when its stacks are wanted, what it prints.
     /// </summary>
-    public async ValueTask<RemotingCommand?> GetRunningInfoAsync(
+    private async ValueTask<RemotingCommand?> GetRunningInfoAsync(
         RemotingConnection connection, RemotingCommand request, GetConsumerRunningInfoRequestHeader header,
         CancellationToken cancellationToken)
     {
@@ -58,7 +65,7 @@ internal sealed class ConsumerCallbacks(ClientTable clients, ClientQuestions que
     }
 
     /// <summary>CONSUME_MESSAGE_DIRECTLY (309), from a broker: a push consumer is given one message and tells how it fared.</summary>
-    public async ValueTask<RemotingCommand?> ConsumeDirectlyAsync(
+    private async ValueTask<RemotingCommand?> ConsumeDirectlyAsync(
         RemotingConnection connection, RemotingCommand request, ConsumeMessageDirectlyRequestHeader header,
         CancellationToken cancellationToken)
     {
@@ -90,16 +97,28 @@ internal sealed class ConsumerCallbacks(ClientTable clients, ClientQuestions que
         };
         var remark = string.IsNullOrEmpty(answer.Status?.Message) ? "from gRPC client" : "from gRPC client: " + answer.Status.Message;
         var spent = (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-        return request.CreateResponse(
-            ResponseCode.Success,
-            body: new ConsumeMessageDirectlyResult(
-                client.Settings.Subscription?.Fifo ?? false,
-                AutoCommit: true,
-                result,
-                remark,
-                spent
-            ).Encode()
-        );
+        var isOrdered = client.Settings.Subscription?.Fifo ?? false;
+        var outcome = new ConsumeMessageDirectlyResult(isOrdered, AutoCommit: true, result, remark, spent);
+        return request.CreateResponse(ResponseCode.Success, body: outcome.Encode());
+    }
+
+    /// <summary>NOTIFY_UNSUBSCRIBE_LITE (200073), from a broker: tells a client that another one took a lite topic over.</summary>
+    private async ValueTask<RemotingCommand?> UnsubscribeLiteAsync(
+        RemotingConnection connection, RemotingCommand request, NotifyUnsubscribeLiteRequestHeader header,
+        CancellationToken cancellationToken)
+    {
+        if (clients.Find(header.ClientId) is not { } client)
+            return request.CreateResponse(ResponseCode.SystemError, $"the client {header.ClientId} isn't connected here");
+        using (await SemaphoreTurn.TakeAsync(client.Lite.Turn, cancellationToken).ConfigureAwait(false))
+            client.Lite.LiteTopics.Remove(header.LiteTopic);
+
+        if (client.Stream is { } stream)
+        {
+            await stream
+                .WriteAsync(new() { NotifyUnsubscribeLiteCommand = new NotifyUnsubscribeLiteCommand { LiteTopic = header.LiteTopic } })
+                .ConfigureAwait(false);
+        }
+        return request.CreateResponse(ResponseCode.Success);
     }
 
     private static RemotingCommand NotOnline(RemotingCommand request, string group, string? clientId) =>

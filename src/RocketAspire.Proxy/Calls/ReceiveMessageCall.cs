@@ -42,6 +42,8 @@ internal sealed class ReceiveMessageCall(
     private int _hasExplained;
 
     private sealed record Pop(
+        CallContext Call,
+        ReceiveMessageRequest Request,
         string Group,
         string Topic,
         SubscriptionData Filter,
@@ -52,7 +54,11 @@ internal sealed class ReceiveMessageCall(
         bool AutoRenew,
         bool Anywhere,
         bool IsLite
-    );
+    )
+    {
+        /// <summary>What the client gets. All copies of a pop share this list.</summary>
+        public List<PoppedMessage> Messages { get; } = [];
+    }
 
     /// <summary>Returns the status that was sent.</summary>
     public async Task<Status> AnswerAsync(
@@ -62,30 +68,29 @@ internal sealed class ReceiveMessageCall(
     )
     {
         Status status;
-        var messages = new List<PoppedMessage>();
         Pop? pop = null;
         try
         {
             (status, pop) = await CheckAsync(call, request).ConfigureAwait(false);
             if (pop is not null && options.BehaveLike == ImitatedRelease.V5_3 && options.AccessOfCluster is not null)
-                status = await FindNothingAsync(call, pop).ConfigureAwait(false);
+                status = await FindNothingAsync(pop).ConfigureAwait(false);
             else if (pop is not null)
-                status = await PopAsync(call, request, pop, messages).ConfigureAwait(false);
+                status = await PopAsync(pop).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {
             status = Statuses.Of(e);
         }
 
-        await HandOverAsync(call, writer, status, pop, messages).ConfigureAwait(false);
+        await HandOverAsync(call, writer, status, pop).ConfigureAwait(false);
         return status;
     }
 
     /// <summary>The release reports no error either, so the log says why.</summary>
-    private async Task<Status> FindNothingAsync(CallContext call, Pop pop)
+    private async Task<Status> FindNothingAsync(Pop pop)
     {
         if (Interlocked.Exchange(ref _hasExplained, 1) == 0) Log.ReleaseRejectsPops(logger, pop.Group);
-        await Task.Delay(TimeSpan.FromMilliseconds(pop.PollMs), options.Time, call.Ended).ConfigureAwait(false);
+        await Task.Delay(TimeSpan.FromMilliseconds(pop.PollMs), options.Time, pop.Call.Ended).ConfigureAwait(false);
         return Statuses.Of(Code.MessageNotFound, "no new message");
     }
 
@@ -108,6 +113,8 @@ internal sealed class ReceiveMessageCall(
         return (
             Statuses.Ok,
             new Pop(
+                call,
+                request,
                 request.Group.Name,
                 topic,
                 filter,
@@ -142,39 +149,33 @@ internal sealed class ReceiveMessageCall(
         return Statuses.Of(code, "The deadline time remaining is not enough for polling, please check network condition");
     }
 
-    private async Task<Status> PopAsync(CallContext call, ReceiveMessageRequest request, Pop pop, List<PoppedMessage> messages)
+    private async Task<Status> PopAsync(Pop pop)
     {
         var started = options.Time.GetTimestamp();
-        if (await PickAsync(call, request, pop).ConfigureAwait(false) is not { } target)
+        if (await PickAsync(pop).ConfigureAwait(false) is not { } target)
         {
-            var others = (await cluster.RouteAsync(pop.Topic, call.Ended).ConfigureAwait(false)).ReadBrokers;
+            var others = (await cluster.RouteAsync(pop.Topic, pop.Call.Ended).ConfigureAwait(false)).ReadBrokers;
             return others.Count > 0
                 ? Statuses.Of(Code.MessageNotFound, "no new message")
                 : Statuses.Of(Code.Forbidden, "no readable queue");
         }
 
         var left = pop with { PollMs = Math.Max(0, pop.PollMs - (long)options.Time.GetElapsedTime(started).TotalMilliseconds) };
-        if (!pop.Anywhere || (await cluster.RouteAsync(pop.Topic, call.Ended).ConfigureAwait(false)).ReadBrokers.Count == 1)
+        if (!pop.Anywhere || (await cluster.RouteAsync(pop.Topic, pop.Call.Ended).ConfigureAwait(false)).ReadBrokers.Count == 1)
         {
-            var status = await PopAsync(call, request, target, left, messages).ConfigureAwait(false);
+            var status = await PopAsync(target, left).ConfigureAwait(false);
             // Brokers hold a thousand pops of a group at most. Further ones wait here.
             if (status.Code != Code.TooManyRequests || pop.IsLite) return status;
         }
 
-        return await WaitAndPopAsync(call, request, target, left, messages).ConfigureAwait(false);
+        return await WaitAndPopAsync(target, left).ConfigureAwait(false);
     }
 
     /// <summary>
     /// A simple consumer asks one broker after the other, and would wait at the first while the second has messages. So this pops from all
     /// brokers, the named one first, and then from any that announces messages. Other consumers get only the named broker's.
     /// </summary>
-    private async Task<Status> WaitAndPopAsync(
-        CallContext call,
-        ReceiveMessageRequest request,
-        QueueTarget named,
-        Pop pop,
-        List<PoppedMessage> messages
-    )
+    private async Task<Status> WaitAndPopAsync(QueueTarget named, Pop pop)
     {
         var started = options.Time.GetTimestamp();
         var line = new Arrivals.Key(
@@ -185,7 +186,7 @@ internal sealed class ReceiveMessageCall(
         {
             while (true)
             {
-                var route = await cluster.RouteAsync(pop.Topic, call.Ended).ConfigureAwait(false);
+                var route = await cluster.RouteAsync(pop.Topic, pop.Call.Ended).ConfigureAwait(false);
                 List<QueueTarget> brokers =
                 [
                     .. route
@@ -194,7 +195,7 @@ internal sealed class ReceiveMessageCall(
                 ];
                 if (brokers.Count == 0) brokers.Add(named);
                 var turn = pop with { PollMs = heldMs };
-                var (status, failure) = await LookAsync(call, request, brokers, turn, messages).ConfigureAwait(false);
+                var (status, failure) = await LookAsync(brokers, turn).ConfigureAwait(false);
                 if (status is not null && status.Code is not (Code.MessageNotFound or Code.TooManyRequests)) return status;
                 var left = TimeSpan.FromMilliseconds(pop.PollMs) - options.Time.GetElapsedTime(started);
                 if (left <= LastWait) return status ?? throw failure!;
@@ -203,17 +204,17 @@ internal sealed class ReceiveMessageCall(
                     // Brokers send no notification when they become ready after a start, or for lite topics. Each broker therefore holds
                     // the next request for a moment.
                     if (pop.IsLite) heldMs = (long)Math.Min(LiteTurn.TotalMilliseconds, left.TotalMilliseconds / brokers.Count);
-                    await Task.Delay(LastWait, options.Time, call.Ended).ConfigureAwait(false);
+                    await Task.Delay(LastWait, options.Time, pop.Call.Ended).ConfigureAwait(false);
                     continue;
                 }
 
                 isWoken = false;
-                isWoken = await arrivals.WaitAsync(line, brokers, left, call.Ended).ConfigureAwait(false);
+                isWoken = await arrivals.WaitAsync(line, brokers, left, pop.Call.Ended).ConfigureAwait(false);
             }
         }
         finally
         {
-            if (isWoken || messages.Count > 0) arrivals.Pass(line, messages.Count > 0);
+            if (isWoken || pop.Messages.Count > 0) arrivals.Pass(line, pop.Messages.Count > 0);
         }
     }
 
@@ -221,13 +222,7 @@ internal sealed class ReceiveMessageCall(
     /// Returns the best result: messages, else "no messages", else the last refusal (a broker that has just started asks for a retry). The
     /// status is null when all brokers failed.
     /// </summary>
-    private async Task<(Status? Status, Exception? Failure)> LookAsync(
-        CallContext call,
-        ReceiveMessageRequest request,
-        IEnumerable<QueueTarget> brokers,
-        Pop pop,
-        List<PoppedMessage> messages
-    )
+    private async Task<(Status? Status, Exception? Failure)> LookAsync(IEnumerable<QueueTarget> brokers, Pop pop)
     {
         Status? last = null;
         Exception? failure = null;
@@ -235,7 +230,7 @@ internal sealed class ReceiveMessageCall(
         {
             try
             {
-                var status = await PopAsync(call, request, broker, pop, messages).ConfigureAwait(false);
+                var status = await PopAsync(broker, pop).ConfigureAwait(false);
                 if (status.Code == Code.Ok) return (status, null);
                 if (last?.Code != Code.MessageNotFound) last = status;
             }
@@ -248,13 +243,7 @@ internal sealed class ReceiveMessageCall(
         return (last, failure);
     }
 
-    private async Task<Status> PopAsync(
-        CallContext call,
-        ReceiveMessageRequest request,
-        QueueTarget target,
-        Pop pop,
-        List<PoppedMessage> messages
-    )
+    private async Task<Status> PopAsync(QueueTarget target, Pop pop)
     {
         // The pop isn't cancelled with the call, because messages that the broker hands out must then be returned. A stopping proxy closes
         // its connections, and the broker keeps its messages.
@@ -262,27 +251,19 @@ internal sealed class ReceiveMessageCall(
         RemotingCommand answer;
         try
         {
-            answer = await cluster
-                .AskAsync(
-                    target.Address,
-                    CreateRequest(call, request, target, pop),
-                    timeout,
-                    CancellationToken.None
-                )
-                .AsTask()
-                .WaitAsync(call.Stopping)
-                .ConfigureAwait(false);
+            var answering = cluster.AskAsync(target.Address, CreateRequest(target, pop), timeout, CancellationToken.None).AsTask();
+            answer = await answering.WaitAsync(pop.Call.Stopping).ConfigureAwait(false);
         }
         catch (RemotingConnectException)
         {
-            await cluster.RouteAsync(pop.Topic, call.Ended, isFresh: true).ConfigureAwait(false);
+            await cluster.RouteAsync(pop.Topic, pop.Call.Ended, isFresh: true).ConfigureAwait(false);
             throw;
         }
 
         switch (answer.Code)
         {
             case ResponseCode.Success:
-                return await JudgeAsync(answer, target, pop, messages).ConfigureAwait(false);
+                return await JudgeAsync(answer, target, pop).ConfigureAwait(false);
             case ResponseCode.PollingFull:
                 return Statuses.Of(Code.TooManyRequests, "polling full");
             case ResponseCode.PollingTimeout or ResponseCode.PullNotFound:
@@ -292,16 +273,16 @@ internal sealed class ReceiveMessageCall(
         }
     }
 
-    private RemotingCommand CreateRequest(CallContext call, ReceiveMessageRequest request, QueueTarget target, Pop pop)
+    private RemotingCommand CreateRequest(QueueTarget target, Pop pop)
     {
         var (most, now) =
-            (Math.Clamp(request.BatchSize, 1, FixedLimits.ReceiveBatchSize), options.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        var attemptId = request.HasAttemptId ? request.AttemptId : null;
+            (Math.Clamp(pop.Request.BatchSize, 1, FixedLimits.ReceiveBatchSize), options.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var attemptId = pop.Request.HasAttemptId ? pop.Request.AttemptId : null;
         if (pop.IsLite)
         {
             var lite = new PopLiteMessageRequestHeader
             {
-                ClientId = call.ClientId,
+                ClientId = pop.Call.ClientId,
                 ConsumerGroup = pop.Group,
                 Topic = pop.Topic,
                 MaxMsgNum = most,
@@ -332,7 +313,7 @@ internal sealed class ReceiveMessageCall(
     }
 
     /// <summary>Another message's tag may have the same hash, and what was tried too often goes to the dead letters.</summary>
-    private async Task<Status> JudgeAsync(RemotingCommand answer, QueueTarget target, Pop pop, List<PoppedMessage> messages)
+    private async Task<Status> JudgeAsync(RemotingCommand answer, QueueTarget target, Pop pop)
     {
         var all = pop.IsLite
             ? PopAnswer.ReadLite(answer, target.BrokerName, out var problem)
@@ -344,10 +325,10 @@ internal sealed class ReceiveMessageCall(
             if (pop.Filter.Tags.Count > 0 && (tag is null || !pop.Filter.Tags.Contains(tag)))
                 await popped.AcknowledgeAsync(pop.Group, pop.Topic, message.Handle, CancellationToken.None).ConfigureAwait(false);
             else if (message.ReconsumeTimes < pop.MaxAttempts || !await TryGiveUpAsync(pop, message).ConfigureAwait(false))
-                messages.Add(message);
+                pop.Messages.Add(message);
         }
 
-        return messages.Count > 0 ? Statuses.Ok : Statuses.Of(Code.MessageNotFound, "no match message");
+        return pop.Messages.Count > 0 ? Statuses.Ok : Statuses.Of(Code.MessageNotFound, "no match message");
     }
 
     /// <summary>
@@ -374,16 +355,17 @@ internal sealed class ReceiveMessageCall(
     /// Waits while the topic's brokers have no master, or while the topic awaits its first message, because clients would retry at once or
     /// give up. Returns null when the wait ends without a broker.
     /// </summary>
-    private async Task<QueueTarget?> PickAsync(CallContext call, ReceiveMessageRequest request, Pop pop)
+    private async Task<QueueTarget?> PickAsync(Pop pop)
     {
         var started = options.Time.GetTimestamp();
         for (var isFresh = false; ; isFresh = true)
         {
-            var route = await cluster.RouteAsync(pop.Topic, call.Ended, isFresh).ConfigureAwait(false);
-            if (!route.IsTemplate && Pick(route, request.MessageQueue.Broker?.Name, orAnother: !pop.AutoRenew) is { } target) return target;
+            var route = await cluster.RouteAsync(pop.Topic, pop.Call.Ended, isFresh).ConfigureAwait(false);
+            var named = pop.Request.MessageQueue.Broker?.Name;
+            if (!route.IsTemplate && Pick(route, named, orAnother: !pop.AutoRenew) is { } target) return target;
             if (!route.MayBeRead || options.Time.GetElapsedTime(started).TotalMilliseconds + LookAgain.TotalMilliseconds > pop.PollMs)
                 return null;
-            await Task.Delay(LookAgain, options.Time, call.Ended).ConfigureAwait(false);
+            await Task.Delay(LookAgain, options.Time, pop.Call.Ended).ConfigureAwait(false);
         }
     }
 
@@ -401,38 +383,19 @@ internal sealed class ReceiveMessageCall(
         return brokers[(int)((uint)Interlocked.Increment(ref _turn) % (uint)brokers.Count)];
     }
 
-    private async Task HandOverAsync(
-        CallContext call,
-        IServerStreamWriter<ReceiveMessageResponse> writer,
-        Status status,
-        Pop? pop,
-        List<PoppedMessage> messages
-    )
+    private async Task HandOverAsync(CallContext call, IServerStreamWriter<ReceiveMessageResponse> writer, Status status, Pop? pop)
     {
+        var messages = pop?.Messages ?? [];
         var handed = 0;
         try
         {
             await writer.WriteAsync(new() { Status = status }, call.Gone).ConfigureAwait(false);
             foreach (var message in messages)
             {
-                var content = MessageToClient.Create(
-                    pop!.Topic,
-                    message.Record,
-                    message.Handle.ToString(),
-                    message.ReconsumeTimes + 1,
-                    options.Time
-                );
-                if (pop.AutoRenew)
-                {
-                    renewal.Add(
-                        call.ClientId,
-                        pop.Group,
-                        pop.Topic,
-                        content.SystemProperties.MessageId,
-                        message.Handle,
-                        message.ReconsumeTimes
-                    );
-                }
+                var attempt = message.ReconsumeTimes + 1;
+                var content = MessageToClient.Create(pop!.Topic, message.Record, message.Handle.ToString(), attempt, options.Time);
+                var id = content.SystemProperties.MessageId;
+                if (pop.AutoRenew) renewal.Add(call.ClientId, pop.Group, pop.Topic, id, message.Handle, message.ReconsumeTimes);
                 await writer.WriteAsync(new() { Message = content }, call.Gone).ConfigureAwait(false);
                 handed++;
             }
@@ -443,13 +406,14 @@ internal sealed class ReceiveMessageCall(
         }
         catch (Exception e) when (e is OperationCanceledException or InvalidOperationException or IOException or RpcException)
         {
-            foreach (var message in messages.Skip(handed)) await GiveBackAsync(call, pop!, message).ConfigureAwait(false);
+            foreach (var message in messages.Skip(handed)) await GiveBackAsync(pop!, message).ConfigureAwait(false);
         }
     }
 
-    private async Task GiveBackAsync(CallContext call, Pop pop, PoppedMessage message)
+    private async Task GiveBackAsync(Pop pop, PoppedMessage message)
     {
-        if (pop.AutoRenew) await renewal.TakeAsync(call.ClientId, pop.Group, IdOf(message.Record), message.Handle).ConfigureAwait(false);
+        if (pop.AutoRenew)
+            await renewal.TakeAsync(pop.Call.ClientId, pop.Group, IdOf(message.Record), message.Handle).ConfigureAwait(false);
         try
         {
             await popped.ChangeAsync(pop.Group, pop.Topic, message.Handle, FixedLimits.GiveBackMs, CancellationToken.None)

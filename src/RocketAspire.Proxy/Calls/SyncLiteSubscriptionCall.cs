@@ -21,7 +21,7 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
         if ((Checks.Topic(request.Topic) ?? Checks.Group(request.Group)) is { } wrong) return new() { Status = wrong };
         foreach (var liteTopic in request.LiteTopicSet)
             if (Checks.LiteTopic(liteTopic) is { } wrongName) return new() { Status = wrongName };
-        if (clients.Find(call.ClientId) is not { } session) return new() { Status = HeartbeatCall.NoSettings };
+        if (clients.Find(call.ClientId) is not { } session) return new() { Status = PresenceCalls.NoSettings };
         var quota = GroupAttributes.LiteQuotaOf(await cluster.GroupAsync(request.Group.Name, call.Ended).ConfigureAwait(false));
         using var turn = await SemaphoreTurn.TakeAsync(session.Lite.Turn, call.Ended).ConfigureAwait(false);
         var wanted = Change(session.Lite.LiteTopics, request);

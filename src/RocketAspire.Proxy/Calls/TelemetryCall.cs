@@ -99,26 +99,15 @@ internal sealed class TelemetryCall(
 
     private async Task<ClientSession> TakeAsync(CallContext call, Settings settings, TelemetryStream stream)
     {
-        if (Refuse(settings) is { } wrong)
-            throw new RpcException(new(StatusCode.InvalidArgument, "process client telemetryCommand failed. " + wrong.Message));
+        if (Refuse(settings) is { } wrong) throw Failed(StatusCode.InvalidArgument, wrong.Message);
         if (settings.PubSubCase == Settings.PubSubOneofCase.None)
             throw new RpcException(new(StatusCode.InvalidArgument, "there is no publishing or subscription data in settings"));
         // The proxy of 5.5.0 knows only the push consumer of Lite topics.
         var isUnknown = settings.ClientType == ClientType.LiteSimpleConsumer && options.BehaveLike == ImitatedRelease.V5_5;
         var isLite = LiteSession.IsLite(settings.ClientType) && !isUnknown;
-        if (
-            settings.PubSubCase == Settings.PubSubOneofCase.Subscription
-            && !isLite
-            && settings.ClientType is not (ClientType.PushConsumer or ClientType.SimpleConsumer)
-        )
-        {
-            throw new RpcException(
-                new(
-                    StatusCode.Internal,
-                    $"process client telemetryCommand failed. Client type is not consumer, type: {Statuses.NameOf(settings.ClientType)}"
-                )
-            );
-        }
+        var isConsumer = isLite || settings.ClientType is ClientType.PushConsumer or ClientType.SimpleConsumer;
+        if (settings.PubSubCase == Settings.PubSubOneofCase.Subscription && !isConsumer)
+            throw Failed(StatusCode.Internal, $"Client type is not consumer, type: {Statuses.NameOf(settings.ClientType)}");
         var session = clients.GetOrAdd(call.ClientId);
         session.Settings = SettingsMerger.WithDefaults(settings, options);
         session.RemoteAddress = call.RemoteAddress;
@@ -138,6 +127,9 @@ internal sealed class TelemetryCall(
         await stream.WriteAsync(new() { Status = Statuses.Ok, Settings = merged }).ConfigureAwait(false);
         return session;
     }
+
+    private static RpcException Failed(StatusCode code, string reason) =>
+        new(new(code, "process client telemetryCommand failed. " + reason));
 
     private static Status? Refuse(Settings settings)
     {

@@ -27,14 +27,7 @@ internal sealed class TelemetryStream(IServerStreamWriter<TelemetryCommand> writ
             }
         }
         catch (Exception e)
-            when (e
-                    is OperationCanceledException
-                        or InvalidOperationException
-                        or RpcException
-                        or IOException
-                        or TimeoutException
-                        or ObjectDisposedException
-            )
+            when (e is OperationCanceledException or InvalidOperationException or RpcException or IOException or TimeoutException)
         {
             return false;
         }

@@ -125,14 +125,8 @@ internal sealed class Arrivals(ClusterKnowledge cluster, ProxyOptions options)
                 ExpType = key.FilterType,
                 Exp = key.Filter,
             };
-            await cluster
-                .AskAsync(
-                    broker.Address,
-                    RemotingCommand.CreateRequest(RequestCode.Notification, header.ToExtFields()),
-                    Longest + AnswerReserve,
-                    CancellationToken.None
-                )
-                .ConfigureAwait(false);
+            var request = RemotingCommand.CreateRequest(RequestCode.Notification, header.ToExtFields());
+            await cluster.AskAsync(broker.Address, request, Longest + AnswerReserve, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {

@@ -78,22 +78,7 @@ internal sealed class ClusterKnowledge
             && await _routes.GetAsync(TopicNames.SystemDefault, cancellationToken).ConfigureAwait(false) is { } template
         )
         {
-            return _views.GetValue(template, static found => new TopicRoute(
-                found with
-                {
-                    QueueDatas =
-                    [
-                        .. found.QueueDatas.Select(static queue =>
-                            queue with
-                            {
-                                ReadQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.ReadQueueNums),
-                                WriteQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.WriteQueueNums),
-                            }
-                        ),
-                    ],
-                },
-                isTemplate: true
-            ));
+            return _views.GetValue(template, RouteOfTemplate);
         }
         throw new RocketMQTopicNotFoundException(topic);
     }
@@ -210,6 +195,16 @@ internal sealed class ClusterKnowledge
             TopicConfig.Decode,
             cancellationToken
         );
+
+    private static TopicRoute RouteOfTemplate(TopicRouteData template)
+    {
+        var queues = template.QueueDatas.Select(static queue => queue with
+        {
+            ReadQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.ReadQueueNums),
+            WriteQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.WriteQueueNums),
+        });
+        return new TopicRoute(template with { QueueDatas = [.. queues] }, isTemplate: true);
+    }
 
     private bool IsMadeByMessages(string topic) => _options.CreatesTopics && !topic.StartsWith('%');
 

@@ -33,14 +33,9 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
     {
         if (handle.IsExpired(options.Time)) return Expired;
         var header = handle.ToAcknowledgement(topic, group);
-        if (
-            await AskAsync(handle, RequestCode.AckMessage, header.ToExtFields(), isRepeatable: true, cancellationToken)
-                .ConfigureAwait(false)
-            is not { } answer
-        )
-        {
-            return NoBroker(handle);
-        }
+        var answer = await AskAsync(handle, RequestCode.AckMessage, header.ToExtFields(), isRepeatable: true, cancellationToken)
+            .ConfigureAwait(false);
+        if (answer is null) return NoBroker(handle);
         return answer.Code == ResponseCode.Success ? Statuses.Ok : Statuses.Of(Code.InternalServerError, "ack failed: status is abnormal");
     }
 
@@ -59,15 +54,10 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
         if (options.Time.GetUtcNow().ToUnixTimeMilliseconds() - handle.Receipt.PopTime < YoungReceiptMs)
             await Task.Delay(ReceiptHandle.LeastAge, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         if (handle.IsExpired(options.Time)) return (Expired, null);
-        var header = handle.ToChange(topic, group, invisibleMs, isPutOff);
-        if (
-            await AskAsync(handle, RequestCode.ChangeMessageInvisibletime, header.ToExtFields(), isRepeatable: false, cancellationToken)
-                .ConfigureAwait(false)
-            is not { } answer
-        )
-        {
-            return (NoBroker(handle), null);
-        }
+        var fields = handle.ToChange(topic, group, invisibleMs, isPutOff).ToExtFields();
+        var answer = await AskAsync(handle, RequestCode.ChangeMessageInvisibletime, fields, isRepeatable: false, cancellationToken)
+            .ConfigureAwait(false);
+        if (answer is null) return (NoBroker(handle), null);
         if (
             answer.Code != ResponseCode.Success
             || !RequestHeader.TryRead<ChangeInvisibleTimeResponseHeader>(answer.ExtFields, out var changed, out _)
@@ -97,14 +87,9 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
             OriginTopic = handle.RealTopic(topic, group),
             MaxReconsumeTimes = 0,
         };
-        if (
-            await AskAsync(handle, RequestCode.ConsumerSendMsgBack, header.ToExtFields(), isRepeatable: false, cancellationToken)
-                .ConfigureAwait(false)
-            is not { } answer
-        )
-        {
-            return NoBroker(handle);
-        }
+        var answer = await AskAsync(handle, RequestCode.ConsumerSendMsgBack, header.ToExtFields(), isRepeatable: false, cancellationToken)
+            .ConfigureAwait(false);
+        if (answer is null) return NoBroker(handle);
         if (answer.Code != ResponseCode.Success) return Statuses.Of(answer.Code, answer.Remark);
         await AcknowledgeAsync(group, topic, handle, cancellationToken).ConfigureAwait(false);
         return Statuses.Of(answer.Code, answer.Remark ?? answer.Code.ToString(CultureInfo.InvariantCulture));
@@ -122,13 +107,8 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
         var started = options.Time.GetTimestamp();
         while (true)
         {
-            if (
-                await cluster.MasterSoonAsync(handle.Receipt.BrokerName, FailoverTimeout, cancellationToken).ConfigureAwait(false)
-                is not { } broker
-            )
-            {
-                return null;
-            }
+            var broker = await cluster.MasterSoonAsync(handle.Receipt.BrokerName, FailoverTimeout, cancellationToken).ConfigureAwait(false);
+            if (broker is null) return null;
             try
             {
                 return await cluster.AskAsync(broker, RemotingCommand.CreateRequest(code, fields), cancellationToken).ConfigureAwait(false);

@@ -127,21 +127,23 @@ internal sealed class RemotingListener : IAsyncDisposable
         var forwarder = new Forwarder(_requests, cluster, _logger);
         var forwarded = new ForwardedRequests(forwarder, cluster, _options);
         var members = new MemberRequests(_members, _groups);
+        var producers = new ProducerRequests(forwarder, cluster, _groups, _checked, _options, _logger);
+        var consumers = new ConsumerRequests(forwarder, _members, _logger, _stopping.Token);
         return
         [
             new GetRouteProcessor(cluster, _options),
-            new SendMessageProcessor(RequestCode.SendMessage, forwarder, cluster, _groups, _options),
-            new SendMessageProcessor(RequestCode.SendMessageV2, forwarder, cluster, _groups, _options),
-            new SendMessageProcessor(RequestCode.SendBatchMessage, forwarder, cluster, _groups, _options),
-            new EndTransactionProcessor(forwarder, _checked, _logger),
+            Processor.Of(RequestCode.SendMessage, producers.SendAsync),
+            Processor.Of(RequestCode.SendMessageV2, producers.SendAsync),
+            Processor.Of(RequestCode.SendBatchMessage, producers.SendAsync),
+            Processor.Of(RequestCode.EndTransaction, producers.EndTransactionAsync),
             Processor.Of(RequestCode.RecallMessage, forwarded.RecallAsync),
             Processor.Of(RequestCode.HeartBeat, members.Heartbeat),
             Processor.Of(RequestCode.UnregisterClient, members.Unregister),
             Processor.Of(RequestCode.CheckClientConfig, MemberRequests.CheckConfig),
             Processor.Of(RequestCode.GetConsumerListByGroup, members.GetConsumers),
             Processor.Of(RequestCode.GetConsumerConnectionList, members.GetConsumers),
-            new PullMessageProcessor(RequestCode.PullMessage, forwarder, _members, _stopping.Token),
-            new PullMessageProcessor(RequestCode.LitePullMessage, forwarder, _members, _stopping.Token),
+            Processor.Of(RequestCode.PullMessage, consumers.PullAsync),
+            Processor.Of(RequestCode.LitePullMessage, consumers.PullAsync),
             Processor.Of(RequestCode.LockBatchMq, forwarded.LockAsync),
             Processor.Of(RequestCode.UnlockBatchMq, forwarded.LockAsync),
             Processor.Of(RequestCode.ConsumerSendMsgBack, forwarded.ForwardAsync),
@@ -150,9 +152,9 @@ internal sealed class RemotingListener : IAsyncDisposable
             Processor.Of(RequestCode.SearchOffsetByTimestamp, forwarded.ForwardAsync),
             Processor.Of(RequestCode.GetMaxOffset, forwarded.ForwardAsync),
             Processor.Of(RequestCode.GetMinOffset, forwarded.ForwardAsync),
-            new PopProcessor(RequestCode.PopMessage, _logger),
-            new PopProcessor(RequestCode.AckMessage, _logger),
-            new PopProcessor(RequestCode.ChangeMessageInvisibletime, _logger),
+            Processor.Of(RequestCode.PopMessage, consumers.RefusePopAsync),
+            Processor.Of(RequestCode.AckMessage, consumers.RefusePopAsync),
+            Processor.Of(RequestCode.ChangeMessageInvisibletime, consumers.RefusePopAsync),
         ];
     }
 

@@ -29,20 +29,7 @@ internal sealed class FileSeries(IStorageDevice device, string directory, long f
     public void Open(out List<string> behindGap)
     {
         behindGap = [];
-        var names = new List<StorageEntry>();
-        foreach (var entry in device.List(directory))
-        {
-            if (
-                !entry.IsDirectory
-                && entry.Name.Length == 20
-                && long.TryParse(entry.Name, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            )
-            {
-                names.Add(entry);
-            }
-        }
-
-        names.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
+        var names = device.ListNumbered(directory, digits: 20);
         var taken = Contiguous(names);
         for (var i = taken; i < names.Count; i++) behindGap.Add(names[i].Name);
         OpenSegments(names[..taken]);

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace RocketAspire.Store.Devices;
 
 /// <summary>All that the store asks of a disk; the seam at which tests lose power, fail syncs and run out of space.</summary>
@@ -23,6 +25,20 @@ internal interface IStorageDevice
 
     /// <summary>Names in a folder; empty when there is no such folder.</summary>
     IReadOnlyList<StorageEntry> List(string directory);
+
+    /// <summary>The files in a folder whose names are numbers of so many digits, in ascending order.</summary>
+    sealed List<StorageEntry> ListNumbered(string directory, int digits)
+    {
+        var files = new List<StorageEntry>();
+        foreach (var entry in List(directory))
+        {
+            var isNumber = long.TryParse(entry.Name, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+            if (isNumber && entry.Name.Length == digits && !entry.IsDirectory) files.Add(entry);
+        }
+
+        files.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
+        return files;
+    }
 
     /// <summary>
     /// Creates the folder and its parents; like a file's, each name is durable only after a flush of the folder that holds it.

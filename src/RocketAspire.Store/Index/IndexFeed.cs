@@ -36,8 +36,8 @@ internal sealed class IndexFeed(CommitLog log, MessageIndex? index, ILogger logg
     public bool Mend(long end)
     {
         if (BrokenAt == long.MaxValue || !_waitsForRoom) return false;
-        var (scanner, topics) = (new LogScanner(log.Files, log.MaxRecordSize), new TopicNamesCache());
-        scanner.Seek(Math.Max(BrokenAt, log.Min));
+        var topics = new TopicNamesCache();
+        var scanner = log.ScanFrom(Math.Max(BrokenAt, log.Min));
         for (var i = 0; i < BatchRecords; i++)
         {
             if (scanner.Position >= end || !scanner.NextBehindDamage(end, out var record))

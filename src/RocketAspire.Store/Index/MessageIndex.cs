@@ -68,20 +68,7 @@ internal sealed class MessageIndex(IStorageDevice device, string directory, Stor
 
     public void Open()
     {
-        var entries = new List<StorageEntry>(device.List(directory));
-        entries.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
-        foreach (var entry in entries)
-        {
-            if (
-                entry.IsDirectory
-                || entry.Name.Length != NameFormat.Length
-                || !long.TryParse(entry.Name, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            )
-            {
-                continue;
-            }
-            _files.Add(OpenFile(entry.Name, create: false));
-        }
+        foreach (var entry in device.ListNumbered(directory, NameFormat.Length)) _files.Add(OpenFile(entry.Name, create: false));
 
         for (var i = 0; i < _files.Count - 1; i++) FullTimestamp = Math.Max(FullTimestamp, _files[i].EndTimestamp);
     }

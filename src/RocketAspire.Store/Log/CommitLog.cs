@@ -67,10 +67,22 @@ internal sealed class CommitLog(
     /// <summary>Whether this process has given the record its queue offset.</summary>
     public bool IsOwn(long physicalOffset) => physicalOffset >= Volatile.Read(ref _ownFrom);
 
-    /// <summary>Appends one message; when it returns, the message is written.</summary>
-    public AppendResult Append(MessageRecord message)
+    public LogScanner ScanFrom(long physicalOffset)
     {
-        var append = new PendingAppend(message);
+        var scanner = new LogScanner(files, MaxRecordSize);
+        scanner.Seek(physicalOffset);
+        return scanner;
+    }
+
+    /// <summary>Store time of the record that begins at the offset; 0 when none does.</summary>
+    public long StoreTimestampOf(long physicalOffset) =>
+        ScanFrom(physicalOffset).Next(Max, checkCrc: false, out var record) == ScanResult.Record ? record.StoreTimestamp : 0;
+
+    /// <summary>Appends one message; when it returns, the message is written.</summary>
+    public AppendResult Append(MessageRecord message) => Append(new PendingAppend(message));
+
+    public AppendResult Append(PendingAppend append)
+    {
         Append([append]);
         return append.Result;
     }

@@ -122,6 +122,22 @@ internal sealed class GroupCommit : IDisposable
         return _poison is null;
     }
 
+    /// <summary>Makes a cut or a repair durable. The caller holds the log's lock and the gate.</summary>
+    /// <exception cref="StorePoisonedException">The sync failed.</exception>
+    public void SyncChange()
+    {
+        try
+        {
+            _log.Files.Flush();
+        }
+        catch (IOException e)
+        {
+            Fail(e);
+            _log.Refuse(AppendStatus.Poisoned);
+            throw new StorePoisonedException(e);
+        }
+    }
+
     /// <summary>Poisons the log: nothing more is reported as stored.</summary>
     public void Fail(Exception cause)
     {

@@ -61,30 +61,15 @@ internal sealed class TermsFile(IStorageDevice device, string path, TermTable te
         const int CrcLine = 9;
         if (content.Length < CrcLine || content[^1] != '\n') return null;
         var lines = content.AsSpan(0, content.Length - CrcLine);
-        if (
-            !uint.TryParse(
-                content.AsSpan(lines.Length, CrcLine - 1),
-                NumberStyles.AllowHexSpecifier,
-                CultureInfo.InvariantCulture,
-                out var crc
-            )
-            || crc != Crc32.HashToUInt32(lines)
-        )
-        {
-            return null;
-        }
+        var digits = content.AsSpan(lines.Length, CrcLine - 1);
+        if (!uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var crc)) return null;
+        if (crc != Crc32.HashToUInt32(lines)) return null;
         var entries = new List<TermEntry>();
         foreach (var line in Encoding.ASCII.GetString(lines).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             var space = line.IndexOf(' ', StringComparison.Ordinal);
-            if (
-                space <= 0
-                || !int.TryParse(line.AsSpan(0, space), CultureInfo.InvariantCulture, out var term)
-                || !long.TryParse(line.AsSpan(space + 1), CultureInfo.InvariantCulture, out var start)
-            )
-            {
-                return null;
-            }
+            if (space <= 0 || !int.TryParse(line.AsSpan(0, space), CultureInfo.InvariantCulture, out var term)) return null;
+            if (!long.TryParse(line.AsSpan(space + 1), CultureInfo.InvariantCulture, out var start)) return null;
             entries.Add(new TermEntry(term, start));
         }
 

@@ -50,38 +50,29 @@ internal readonly record struct QueueEntry(long PhysicalOffset, int Size, long T
 /// </para>
 /// <para>The entries in memory are written when 4 KiB have accumulated, and before each checkpoint.</para>
 /// </remarks>
-internal sealed class ConsumeQueue : IDisposable
+internal sealed class ConsumeQueue(IStorageDevice device, string folder, string topic, int queueId, int fileSize, OpenFiles openFiles)
+    : IDisposable
 {
     /// <summary>4 KiB of entries.</summary>
     private const int MostInMemory = 4096 / QueueEntry.Bytes;
 
     private const int MostKnownTags = 64;
 
-    private readonly long _perFile;
-    private readonly byte[] _topic;
+    private readonly long _perFile = fileSize / QueueEntry.Bytes;
+    private readonly byte[] _topic = Encoding.UTF8.GetBytes(topic);
     private volatile QueueTail? _tail;
     private volatile long[] _knownTags = [];
     private long _min;
     private long _max;
 
-    public ConsumeQueue(IStorageDevice device, string folder, string topic, int queueId, int fileSize, OpenFiles openFiles)
-    {
-        Topic = topic;
-        _topic = Encoding.UTF8.GetBytes(topic);
-        QueueId = queueId;
-        KeyHash = JavaString.Continue(JavaString.HashCode(topic), "#");
-        Files = new FileSeries(device, Path.Combine(folder, queueId.ToString(CultureInfo.InvariantCulture)), fileSize, openFiles);
-        _perFile = fileSize / QueueEntry.Bytes;
-    }
+    public string Topic { get; } = topic;
 
-    public string Topic { get; }
+    public int QueueId { get; } = queueId;
 
-    public int QueueId { get; }
+    public QueueKey Key => new(Topic, QueueId);
 
-    /// <summary>Java's hash of "topic#": where an index key's hash begins.</summary>
-    public int KeyHash { get; }
-
-    public FileSeries Files { get; }
+    public FileSeries Files { get; } =
+        new(device, Path.Combine(folder, queueId.ToString(CultureInfo.InvariantCulture)), fileSize, openFiles);
 
     /// <summary>First entry that leads to a record.</summary>
     public long Min => Volatile.Read(ref _min);

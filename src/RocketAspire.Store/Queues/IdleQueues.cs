@@ -160,7 +160,7 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
         HashSet<QueueKey> active = [];
         foreach (var queue in queues.All)
         {
-            if (HasEntryFrom(queue, position)) active.Add(new QueueKey(queue.Topic, queue.QueueId));
+            if (HasEntryFrom(queue, position)) active.Add(queue.Key);
         }
 
         return active;

@@ -71,9 +71,8 @@ internal sealed class PlaceCheck(CommitLog log)
     /// <summary>The queue offset of the queue's next record; -1 when none follows soon.</summary>
     private long FollowingOffset(ConsumeQueue queue, MessageRecordView record)
     {
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
         var from = record.PhysicalOffset + record.TotalSize;
-        scanner.Seek(from);
+        var scanner = log.ScanFrom(from);
         while (scanner.Position - from < MostBytesAhead && scanner.NextBehindDamage(log.Max, out var later))
         {
             if (queue.Owns(later)) return later.QueueOffset;

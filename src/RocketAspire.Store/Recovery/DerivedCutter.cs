@@ -16,7 +16,7 @@ internal sealed class DerivedCutter(
         MendAround(offset);
         foreach (var queue in queues.All) queue.CutPhysical(offset);
         var indexFrom = offset;
-        index?.Cut(offset, StoreTimestampOf, out indexFrom);
+        index?.Cut(offset, log.StoreTimestampOf, out indexFrom);
         var (last, timestamp) = boundaries.LastBefore(offset);
         // Where the index had to forget more, the records in between are dispatched again; queues skip what they have.
         dispatcher.Seek(Math.Max(log.Min, Math.Min(offset, indexFrom)), indexFrom < offset ? -1 : last, timestamp, indexFrom);
@@ -50,7 +50,7 @@ internal sealed class DerivedCutter(
         var deleted = 0;
         foreach (var queue in queues.All)
         {
-            var key = new QueueKey(queue.Topic, queue.QueueId);
+            var key = queue.Key;
             // A message that was appended and not dispatched yet has a higher place already.
             if (queue.Max == 0 || queue.Min < queue.Max || log.NextOffsets.Next(key) > queue.Max || !isForgotten(queue.Topic)) continue;
             queues.Delete(queue);
@@ -65,13 +65,12 @@ internal sealed class DerivedCutter(
     /// <summary>Restores a topic whose deletion marker was cut: rebuilds the queues and their next offsets from the log.</summary>
     public void UndoDeletions(long offset)
     {
-        var places = queues.All.Select(static q => (Queue: new QueueKey(q.Topic, q.QueueId), q.Next)).ToList();
+        var places = queues.All.Select(static q => (Queue: q.Key, q.Next)).ToList();
         queues.Clear();
         dispatcher.Seek(log.Min, -1, 0, dispatcher.Index.From);
         log.NextOffsets.Clear();
         var topics = new TopicNamesCache();
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(log.Min);
+        var scanner = log.ScanFrom(log.Min);
         while (scanner.Next(offset, checkCrc: false, out var record) == ScanResult.Record)
         {
             var topic = topics.Get(record.Topic);
@@ -84,12 +83,5 @@ internal sealed class DerivedCutter(
         {
             if (log.NextOffsets.Next(queue) == 0) log.NextOffsets.Set(queue, next);
         }
-    }
-
-    private long StoreTimestampOf(long physicalOffset)
-    {
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(physicalOffset);
-        return scanner.Next(log.Max, checkCrc: false, out var record) == ScanResult.Record ? record.StoreTimestamp : 0;
     }
 }

@@ -67,7 +67,7 @@ internal sealed class DerivedRecovery(
     {
         // The scan believes each record's offset, and the dispatcher has checked them.
         log.NextOffsets.Clear();
-        foreach (var queue in queues.All) log.NextOffsets.AtLeast(new QueueKey(queue.Topic, queue.QueueId), queue.Next);
+        foreach (var queue in queues.All) log.NextOffsets.AtLeast(queue.Key, queue.Next);
 
         // A consumer may have read the damaged message, so its place stays used.
         foreach (var key in dispatcher.QueuesThatEndInDamage)
@@ -98,7 +98,7 @@ internal sealed class DerivedRecovery(
             var end = queue.Next;
             _mender.MendAround(queue, cut, cut);
             queue.CutPhysical(cut);
-            if (queue.Next < end) _formerEnds[new QueueKey(queue.Topic, queue.QueueId)] = end;
+            if (queue.Next < end) _formerEnds[queue.Key] = end;
         }
     }
 
@@ -141,8 +141,7 @@ internal sealed class DerivedRecovery(
     private bool QueuesBeginWithLog(long end)
     {
         var topics = new TopicNamesCache();
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(log.Min);
+        var scanner = log.ScanFrom(log.Min);
         while (scanner.Next(end, checkCrc: false, out var record) == ScanResult.Record)
         {
             if (QueueOffsets.IsQueued(record.SysFlag) && record.QueueOffset < queues.Find(topics.Get(record.Topic), record.QueueId)?.Min)
@@ -161,7 +160,7 @@ internal sealed class DerivedRecovery(
     {
         StoreLog.QueuesRebuilt(logger, log.Min);
         // Queues whose messages are all gone from the log keep their place.
-        foreach (var queue in queues.All) _formerEnds.TryAdd(new QueueKey(queue.Topic, queue.QueueId), queue.Next);
+        foreach (var queue in queues.All) _formerEnds.TryAdd(queue.Key, queue.Next);
         queues.Clear();
         return log.Min;
     }
@@ -178,7 +177,7 @@ internal sealed class DerivedRecovery(
             if (mark.IndexLastBegin >= 0) wanted = Math.Clamp(mark.IndexLastBegin, log.Min, wanted);
         }
 
-        if (!index.Cut(wanted, StoreTimestampOf, out var forgottenFrom)) return Rebuilt(Math.Max(log.Min, forgottenFrom));
+        if (!index.Cut(wanted, log.StoreTimestampOf, out var forgottenFrom)) return Rebuilt(Math.Max(log.Min, forgottenFrom));
         if (machineStop || mark.IndexTotal < 0 || mark.IndexTotal == index.EntryTotal) return wanted;
         index.Clear();
         return Rebuilt(log.Min);
@@ -189,12 +188,12 @@ internal sealed class DerivedRecovery(
     /// </summary>
     private long ForeignIndexFrom(bool unclean, CheckpointTimes times, long end)
     {
-        index!.Cut(end, StoreTimestampOf, out _);
+        index!.Cut(end, log.StoreTimestampOf, out _);
         if (unclean) index.DropNewerThan(times.Index);
         var last = index.EndPhysical;
         if (last < log.Min) return log.Min;
         // The last record is entered anew: a file that is full, or was dropped, may have only some of its keys.
-        if (EndOf(last) >= 0 && index.Cut(last, StoreTimestampOf, out last)) return last;
+        if (EndOf(last) >= 0 && index.Cut(last, log.StoreTimestampOf, out last)) return last;
         if (EndOf(last) >= 0) return Rebuilt(Math.Max(log.Min, last));
         index.Clear();
         return Rebuilt(log.Min);
@@ -209,18 +208,10 @@ internal sealed class DerivedRecovery(
     /// <summary>Where the record that begins at the offset ends; -1 when none does.</summary>
     private long EndOf(long physicalOffset)
     {
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(physicalOffset);
+        var scanner = log.ScanFrom(physicalOffset);
         return scanner.Next(log.Max, checkCrc: false, out _) == ScanResult.Record && scanner.LastRecord == physicalOffset
             ? scanner.Position
             : -1;
-    }
-
-    private long StoreTimestampOf(long physicalOffset)
-    {
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(physicalOffset);
-        return scanner.Next(log.Max, checkCrc: false, out var record) == ScanResult.Record ? record.StoreTimestamp : 0;
     }
 
     private void AddTerms(RecoveredLog recovered, TermTable terms, TermsFile file)
@@ -282,8 +273,7 @@ internal sealed class DerivedRecovery(
     private List<TermEntry> OfLog(List<TermEntry> noted)
     {
         var found = new List<TermEntry>();
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(log.Min);
+        var scanner = log.ScanFrom(log.Min);
         while (scanner.Next(log.Max, checkCrc: true, out var record) is var result and not ScanResult.End)
         {
             if (result == ScanResult.Record)

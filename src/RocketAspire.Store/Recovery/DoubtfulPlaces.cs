@@ -50,11 +50,11 @@ internal sealed class DoubtfulPlaces(CommitLog log, ILogger logger)
     public void Read(long from, QueueTable queues, StoreMark? mark, bool machineStop)
     {
         if (from >= log.Max) return;
-        foreach (var queue in queues.All) _expected[new QueueKey(queue.Topic, queue.QueueId)] = queue.Next;
+        foreach (var queue in queues.All) _expected[queue.Key] = queue.Next;
         _withoutFirst.UnionWith(_expected.Where(static queue => queue.Value == 0).Select(static queue => queue.Key));
         if (queues.Find(TopicNames.TermMarker, 0) is not null) _begun.UnionWith(_expected.Keys.Except(_withoutFirst));
-        var (scanner, topics) = (new LogScanner(log.Files, log.MaxRecordSize), new TopicNamesCache());
-        scanner.Seek(from);
+        var topics = new TopicNamesCache();
+        var scanner = log.ScanFrom(from);
         while (scanner.Next(log.Max, checkCrc: false, out var record) is var result and not ScanResult.End)
         {
             if (result == ScanResult.Record)

@@ -14,8 +14,7 @@ internal sealed class LogBoundaries(CommitLog log, QueueTable queues)
     public (long Offset, long StoreTimestamp) LastBefore(long offset)
     {
         if (Back(offset) is not { } last) return (-1, 0);
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(last);
+        var scanner = log.ScanFrom(last);
         return scanner.Next(offset, checkCrc: false, out var record) == ScanResult.Record ? (last, record.StoreTimestamp) : (-1, 0);
     }
 
@@ -46,8 +45,7 @@ internal sealed class LogBoundaries(CommitLog log, QueueTable queues)
     /// <summary>Goes over records up to the offset; false when something else than records comes before it.</summary>
     private bool Walk(long from, long offset, out long boundary)
     {
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(from);
+        var scanner = log.ScanFrom(from);
         boundary = from;
         while (boundary < offset)
         {

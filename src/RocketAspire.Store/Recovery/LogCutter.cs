@@ -29,7 +29,7 @@ internal sealed class LogCutter(
             confirmAtMost(offset);
             derived.CutTo(offset);
             log.Files.CutTo(offset);
-            Sync();
+            commit.SyncChange();
             if (deletions)
             {
                 derived.UndoDeletions(offset);
@@ -68,7 +68,7 @@ internal sealed class LogCutter(
             derived.Clear();
             log.Files.Clear();
             log.Files.Ensure(offset);
-            Sync();
+            commit.SyncChange();
             log.NextOffsets.Clear();
             log.SetEnd(offset);
             commit.SetFlushed(offset);
@@ -150,8 +150,7 @@ internal sealed class LogCutter(
         deletions = false;
         var firsts = new Dictionary<QueueKey, long>();
         var topics = new TopicNamesCache();
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(offset);
+        var scanner = log.ScanFrom(offset);
         while (scanner.Next(max, checkCrc: false, out var record) == ScanResult.Record)
         {
             var topic = topics.Get(record.Topic);
@@ -161,19 +160,5 @@ internal sealed class LogCutter(
 
         if (scanner.Position != max) throw new ArgumentException($"{offset} is no record's boundary.", nameof(offset));
         return firsts;
-    }
-
-    private void Sync()
-    {
-        try
-        {
-            log.Files.Flush();
-        }
-        catch (IOException e)
-        {
-            commit.Fail(e);
-            log.Refuse(AppendStatus.Poisoned);
-            throw new StorePoisonedException(e);
-        }
     }
 }

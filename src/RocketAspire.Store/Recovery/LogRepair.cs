@@ -4,19 +4,9 @@ using RocketAspire.Store.Queues;
 namespace RocketAspire.Store.Recovery;
 
 /// <summary>Repairs damaged bytes of a log of which other nodes hold copies.</summary>
-internal sealed class LogRepair
+internal sealed class LogRepair(CommitLog log, GroupCommit commit, Dispatcher dispatcher)
 {
-    private readonly CommitLog _log;
-    private readonly GroupCommit _commit;
-    private readonly Dispatcher _dispatcher;
     private Func<long, bool>[] _sources = [];
-
-    internal LogRepair(CommitLog log, GroupCommit commit, Dispatcher dispatcher)
-    {
-        _log = log;
-        _commit = commit;
-        _dispatcher = dispatcher;
-    }
 
     /// <summary>
     /// Whether other nodes hold copies. If so, a damaged record ends a read; otherwise readers skip it, since nothing can repair it.
@@ -24,7 +14,7 @@ internal sealed class LogRepair
     public bool HasSource => _sources.Length > 0;
 
     /// <summary>The damaged record at which the queues wait for a repair; null when they don't.</summary>
-    public long? AwaitedAt => _dispatcher.BlockedAt;
+    public long? AwaitedAt => dispatcher.BlockedAt;
 
     /// <summary>Adds a source of good copies, before clients are served.</summary>
     /// <param name="repair">Called on a reader's thread with the physical offset of a damaged record; true when it has repaired it.</param>
@@ -39,27 +29,18 @@ internal sealed class LogRepair
     /// <exception cref="IOException">They could not be written.</exception>
     public bool Write(long physicalOffset, ReadOnlySpan<byte> bytes)
     {
-        lock (_log.Gate)
+        lock (log.Gate)
         {
-            if (physicalOffset < _log.Min || physicalOffset + bytes.Length > _log.Max) return false;
-            lock (_commit.Gate)
+            if (physicalOffset < log.Min || physicalOffset + bytes.Length > log.Max) return false;
+            lock (commit.Gate)
             {
-                _log.Files.Write(physicalOffset, bytes);
-                try
-                {
-                    _log.Files.Flush();
-                }
-                catch (IOException e)
-                {
-                    _commit.Fail(e);
-                    _log.Refuse(AppendStatus.Poisoned);
-                    throw new StorePoisonedException(e);
-                }
+                log.Files.Write(physicalOffset, bytes);
+                commit.SyncChange();
             }
         }
 
         // Dispatching may have stopped at the damaged record.
-        _dispatcher.Signal();
+        dispatcher.Signal();
         return true;
     }
 }

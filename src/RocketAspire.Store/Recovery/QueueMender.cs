@@ -110,8 +110,7 @@ internal sealed class QueueMender(CommitLog log, Dispatcher dispatcher, ILogger 
     {
         if (_hopeless.Contains((queue, offset))) return null;
         var previous = offset > queue.Min && queue.ReadOne(offset - 1) is { } before ? FromRecord(queue, offset - 1, before) : null;
-        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
-        scanner.Seek(previous?.PhysicalOffset ?? log.Min);
+        var scanner = log.ScanFrom(previous?.PhysicalOffset ?? log.Min);
         QueueEntry? found = null;
         while (scanner.NextBehindDamage(logEnd, out var record))
         {

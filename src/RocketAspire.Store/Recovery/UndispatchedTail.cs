@@ -44,7 +44,7 @@ internal sealed class UndispatchedTail(CommitLog log, QueueTable queues, Dispatc
             lock (dispatcher.Gate)
             {
                 var counted = new QueueOffsets();
-                foreach (var queue in queues.All) counted.Set(new QueueKey(queue.Topic, queue.QueueId), queue.Max);
+                foreach (var queue in queues.All) counted.Set(queue.Key, queue.Max);
                 Follow(dispatcher.Position, counted);
                 foreach (var (queue, next) in counted.All) log.NextOffsets.AtLeast(queue, next);
             }

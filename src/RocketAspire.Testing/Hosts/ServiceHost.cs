@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Testing.Hosts;
 
@@ -138,19 +139,12 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
     /// <summary>False: the program has ended before it built a host, or its time is over.</summary>
     private async Task<bool> BuildProgramAsync(TimeSpan timeout, Action<string> warn, CancellationToken cancellationToken)
     {
-        await BuildTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            // The program blocks its thread until the host ends.
-            _program = Task.Factory.StartNew(
-                () => definition.RunProgram(warn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            await WaitForProgramAsync(_built.Task, timeout, cancellationToken);
-            return _built.Task.IsCompleted;
-        }
-        finally
-        {
-            BuildTurn.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(BuildTurn, cancellationToken).ConfigureAwait(false);
+        // The program blocks its thread until the host ends.
+        _program = Task.Factory.StartNew(
+            () => definition.RunProgram(warn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await WaitForProgramAsync(_built.Task, timeout, cancellationToken);
+        return _built.Task.IsCompleted;
     }
 
     private ConfiguredTaskAwaitable WaitForProgramAsync(Task step, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -29,7 +29,14 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
     {
         if (processor.Code != RequestCode.EndTransaction && !RocketMQTestRequests.Sends.Contains(processor.Code)) return processor;
         Late.Register(broker, processor);
-        return new Faulty(this, plan, broker, processor);
+        return new Processor(processor.Code, (connection, request, token) =>
+        {
+            if (!plan.IsActive || RocketMQTestRequests.IsProbe(request)) return processor.ProcessAsync(connection, request, token);
+            if (processor.Code != RequestCode.EndTransaction) return SendAsync(broker, processor, connection, request, token);
+            return LosesEnd(connection, request)
+                ? new(request.CreateResponse(ResponseCode.Success))
+                : processor.ProcessAsync(connection, request, token);
+        });
     }
 
     private static string IdOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey) ?? "";
@@ -141,20 +148,5 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         Restarts.Enqueue(connection.RemoteEndPoint.Port);
         plan.Fire(restart, $"the {decision} of its transaction is lost, and the producer's instance restarts before the broker asks");
         return true;
-    }
-
-    private sealed class Faulty(SendFaults faults, FaultPlan plan, RocketMQTestBroker broker, IRequestProcessor inner) : IRequestProcessor
-    {
-        public int Code => inner.Code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            if (!plan.IsActive || RocketMQTestRequests.IsProbe(request)) return inner.ProcessAsync(connection, request, cancellationToken);
-            if (Code != RequestCode.EndTransaction) return faults.SendAsync(broker, inner, connection, request, cancellationToken);
-            return faults.LosesEnd(connection, request)
-                ? new(request.CreateResponse(ResponseCode.Success))
-                : inner.ProcessAsync(connection, request, cancellationToken);
-        }
     }
 }

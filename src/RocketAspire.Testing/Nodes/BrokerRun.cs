@@ -51,25 +51,16 @@ internal sealed class BrokerRun(ShiftedTimeProvider time)
         else if (!_isKilled) connection.Respond(request, response);
     }
 
-    public IRequestProcessor Wrap(IRequestProcessor processor) => new Gated(processor, this, time);
-
-    private sealed class Gated(IRequestProcessor inner, BrokerRun run, ShiftedTimeProvider time) : IRequestProcessor
+    public IRequestProcessor Wrap(IRequestProcessor inner) => new Processor(inner.Code, async (connection, request, token) =>
     {
-        private readonly bool _isPop = inner.Code is RequestCode.PopMessage or RequestCode.PopLiteMessage or RequestCode.Notification;
-
-        public int Code => inner.Code;
-
-        public async ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            if (run._resumed is { } before) await before.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-            // A pop carries the client's time, which Advance has left behind. The broker would refuse it as too old.
-            if (_isPop && time.Offset != TimeSpan.Zero) request.ExtFields.Add("bornTime", time.GetUtcNow().ToUnixTimeMilliseconds());
-            var response = run._isKilled ? null : await inner.ProcessAsync(connection, request, cancellationToken).ConfigureAwait(false);
-            if (run._resumed is { } after) await after.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-            if (!run._isKilled) return response;
-            connection.Close();
-            return null;
-        }
-    }
+        if (_resumed is { } before) await before.Task.WaitAsync(token).ConfigureAwait(false);
+        // A pop carries the client's time, which Advance has left behind. The broker would refuse it as too old.
+        var isPop = inner.Code is RequestCode.PopMessage or RequestCode.PopLiteMessage or RequestCode.Notification;
+        if (isPop && time.Offset != TimeSpan.Zero) request.ExtFields.Add("bornTime", time.GetUtcNow().ToUnixTimeMilliseconds());
+        var response = _isKilled ? null : await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
+        if (_resumed is { } after) await after.Task.WaitAsync(token).ConfigureAwait(false);
+        if (!_isKilled) return response;
+        connection.Close();
+        return null;
+    });
 }

@@ -17,8 +17,13 @@ internal sealed class TypeCheck
 
     public void Set(string topic, TopicKind kind) => _kinds[topic] = kind;
 
-    public IRequestProcessor Wrap(IRequestProcessor processor) =>
-        RocketMQTestRequests.Sends.Contains(processor.Code) ? new Checked(processor, _kinds) : processor;
+    public IRequestProcessor Wrap(IRequestProcessor inner)
+    {
+        if (!RocketMQTestRequests.Sends.Contains(inner.Code)) return inner;
+        return new Processor(inner.Code, (connection, request, token) => Refusal(request) is { } refusal
+            ? new(request.CreateResponse(ResponseCode.MessageIllegal, refusal))
+            : inner.ProcessAsync(connection, request, token));
+    }
 
     private static TopicKind KindOf(Dictionary<string, string> properties) =>
         properties.GetValueOrDefault(MessageProperties.TransactionPrepared) == "true" ? TopicKind.Transaction
@@ -28,23 +33,13 @@ internal sealed class TypeCheck
         : properties.ContainsKey(MessageProperties.LiteTopic) ? TopicKind.Lite
         : TopicKind.Normal;
 
-    private sealed class Checked(IRequestProcessor inner, ConcurrentDictionary<string, TopicKind> kinds) : IRequestProcessor
+    private string? Refusal(RemotingCommand request)
     {
-        public int Code => inner.Code;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
-            !kinds.IsEmpty && SendMessageRequestHeader.TryRead(request, out var header, out _) && Refusal(header, request) is { } refusal
-                ? new(request.CreateResponse(ResponseCode.MessageIllegal, refusal))
-                : inner.ProcessAsync(connection, request, cancellationToken);
-
-        private string? Refusal(SendMessageRequestHeader header, RemotingCommand request)
-        {
-            if (!kinds.TryGetValue(header.Topic, out var expected) || RocketMQTestRequests.IsProbe(request)) return null;
-            var actual = SentMessages.Of(header, request).Select(static sent => MessageProperties.Parse(sent.Properties.Span))
-                .Where(static properties => !properties.ContainsKey(MessageProperties.TransferFlag)).Select(KindOf)
-                .FirstOrDefault(kind => kind != expected, expected);
-            return actual == expected ? null : $"topic {header.Topic} takes only messages of the type {expected}, and this one is {actual}";
-        }
+        if (_kinds.IsEmpty || !SendMessageRequestHeader.TryRead(request, out var header, out _)) return null;
+        if (!_kinds.TryGetValue(header.Topic, out var expected) || RocketMQTestRequests.IsProbe(request)) return null;
+        var actual = SentMessages.Of(header, request).Select(static sent => MessageProperties.Parse(sent.Properties.Span))
+            .Where(static properties => !properties.ContainsKey(MessageProperties.TransferFlag)).Select(KindOf)
+            .FirstOrDefault(kind => kind != expected, expected);
+        return actual == expected ? null : $"topic {header.Topic} takes only messages of the type {expected}, and this one is {actual}";
     }
 }

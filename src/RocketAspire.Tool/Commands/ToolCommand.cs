@@ -25,6 +25,7 @@ internal static class ToolCommand
 
             // A body or a secret may begin with @, which would otherwise name a file of arguments.
             var line = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+            if (UnknownWord(line) is { } unknown) throw Refusal(line, unknown);
             if (line.Action is ParseErrorAction) return await ExplainAsync(line, host);
             var settings = new InvocationConfiguration
             {
@@ -47,12 +48,30 @@ internal static class ToolCommand
         }
     }
 
-    /// <summary>A command without its verb gets the list of verbs, and a wrong word one line.</summary>
+    /// <summary>An argument would take a misspelled option for its value. Only behind <c>--</c> is such a word a value.</summary>
+    private static string? UnknownWord(ParseResult line)
+    {
+        var values = line.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static argument => argument.Tokens);
+        var beforeDashes = line.Tokens.TakeWhile(static token => token.Type != TokenType.DoubleDash);
+        var misspelled = beforeDashes.Intersect(values).FirstOrDefault(static token => token.Value is ['-', '-', >= 'A' and <= 'z', ..]);
+        if (misspelled is not null) return misspelled.Value;
+        return line is { Action: ParseErrorAction, UnmatchedTokens: [var unmatched, ..] } ? unmatched : null;
+    }
+
+    private static ToolException Refusal(ParseResult line, string word)
+    {
+        var known = word.StartsWith('-')
+            ? Commands(line).SelectMany(static one => one.Options).Select(static option => option.Name)
+            : line.CommandResult.Command.Subcommands.Select(static one => one.Name);
+        var advice = UnknownKeys.Nearest(word, known) is { } near ? $"did you mean {near}?" : $"see {Path(line)} --help";
+        return ToolException.WrongArgument($"{Path(line)} knows no '{word}'; {advice}");
+    }
+
+    /// <summary>A command without its verb gets the list of verbs, and a wrong value one line.</summary>
     private static async Task<int> ExplainAsync(ParseResult line, ToolHost host)
     {
         var command = line.CommandResult.Command;
-        var path = Path(line);
-        if (line.UnmatchedTokens.Count == 0 && command.Subcommands.Count > 0 && command.Action is null)
+        if (command.Subcommands.Count > 0 && command.Action is null)
         {
             await command.Parse(["--help"]).InvokeAsync(new InvocationConfiguration { Output = host.Errors, Error = host.Errors });
             return ToolExit.WrongArguments;
@@ -61,21 +80,7 @@ internal static class ToolCommand
         // A list of allowed values has a row for each.
         var rows = line.Errors[0].Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var problem = $"{rows[0].TrimEnd('.')} {string.Join(", ", rows[1..])}".TrimEnd();
-        var advice = $"see {path} --help";
-        if (line.UnmatchedTokens is [var word, ..])
-        {
-            // An argument takes a misspelled option for its value, which leaves the option's own value over.
-            var taken = line.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static argument => argument.Tokens);
-            if (!word.StartsWith('-')) word = taken.FirstOrDefault(static one => one.Value is ['-', '-', _, ..])?.Value ?? word;
-            var known = word.StartsWith('-')
-                ? Commands(line).SelectMany(static one => one.Options).Select(static option => option.Name)
-                : command.Subcommands.Select(static one => one.Name);
-            problem = $"{path} knows no '{word}'";
-            if (UnknownKeys.Nearest(word, known) is { } near) advice = $"did you mean {near}?";
-        }
-
-        await host.Errors.WriteLineAsync($"rocketmq: {problem}; {advice}");
-        return ToolExit.WrongArguments;
+        throw ToolException.WrongArgument($"{problem}; see {Path(line)} --help");
     }
 
     private static string Path(ParseResult line) =>

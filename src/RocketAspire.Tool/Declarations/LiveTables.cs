@@ -50,9 +50,11 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
         // A kind can't express the types MIXED and UNSPECIFIED, so these stay attributes.
         var isMixed = attributes.GetValueOrDefault(TopicAttributes.MessageType) is "MIXED" or "UNSPECIFIED";
         var (queues, kind) = (Agreed(configs.Select(static one => one.WriteQueueNums), "queues"), Agreed(kinds, "kind"));
+        var isOutOfRange = queues is < 1 or > DeclaredTopic.MaxQueues;
+        if (isOutOfRange) note($"topic {name} has {queues} queues, and a file allows 1 to {DeclaredTopic.MaxQueues}, so it leaves that out");
         return new(name)
         {
-            Queues = queues is >= 1 and <= DeclaredTopic.MaxQueues ? queues : null,
+            Queues = isOutOfRange ? null : queues,
             Kind = isMixed || (kind == TopicKind.Normal && !Is50) ? null : kind,
             Permission = Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission"),
             Brokers = Masters.Except(holders).All(static one => one.IsDrained) ? []

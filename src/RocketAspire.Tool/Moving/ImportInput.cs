@@ -69,7 +69,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
                 var field = e.Path?.Split('.') is [_, var name, ..] ? name.Split('[')[0] : null;
                 var what = field is null || e.InnerException is JsonException ? "it is no JSON object in UTF-8"
                     : field == "body"
-                    ? """its body is repeated, not in UTF-8, or no text; write JSON in quotes: {"body":"{\"id\":1}"}"""
+                    ? """its body is repeated or no text; save the file as UTF-8, and write JSON in quotes: {"body":"{\"id\":1}"}"""
                     : ImportedRowJson.Default.ImportedRow.Properties.Any(one => one.Name.Equals(field, StringComparison.OrdinalIgnoreCase))
                     ? $"its {field} is repeated, not in UTF-8, or of another type than in an export"
                     : $"its field {field} is unknown; messages have body, bodyEncoding, tags, keys and properties";

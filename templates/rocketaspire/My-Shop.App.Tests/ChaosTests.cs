@@ -11,7 +11,7 @@ namespace My_Shop.App.Tests;
 /// <summary>Runs both services in this process. Each seed injects different duplicates, reorderings, lost responses and crashes.</summary>
 public sealed class ChaosTests
 {
-    private static readonly RocketMQChaosOptions Options = new() { Seeds = 17, Server = new() { BehaveLike = "5.5" } };
+    private static readonly RocketMQChaosOptions Options = new() { Seeds = 20, Server = new() { BehaveLike = "5.5" } };
 
     [Fact]
     public Task Each_order_gets_one_parcel() => RocketMQChaos.RunAsync(Options, async run =>

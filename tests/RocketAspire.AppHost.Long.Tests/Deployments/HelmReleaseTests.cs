@@ -4,16 +4,8 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-public sealed class HelmReleaseTests : IDisposable
+public sealed class HelmReleaseTests : KubernetesDeployCase
 {
-    private static readonly string[] Staging = ["--environment=Staging", "--RocketMQ:rocketmq:KubernetesNamespace=mq-staging"];
-
-    private readonly FakeKubernetes _kubernetes = new();
-
-    private TestDeployment Deployment => _kubernetes.Deployment;
-
-    public void Dispose() => _kubernetes.Dispose();
-
     [Theory]
     [InlineData("KubernetesEnvironmentResource.KubeConfigPath")]
     [InlineData("KubernetesNamespaceAnnotation.Namespace")]
@@ -23,10 +15,10 @@ public sealed class HelmReleaseTests : IDisposable
             ? new RenamedHelm.KubernetesEnvironmentResource()
             : new PublicHelm.KubernetesEnvironmentResource { Annotations = { new RenamedHelm.KubernetesNamespaceAnnotation() } };
         await Deployment.RefusesAsync($"has no {member}, so the target of env is unknown; call WithoutDeployment");
-        Assert.Empty(_kubernetes.Changes);
+        Assert.Empty(Kubernetes.Changes);
         Assert.Equal("", await Deployment.RunAsync("publish"));
         Assert.Empty(Deployment.Calls);
-        _kubernetes.Shape = static cluster => cluster.WithoutDeployment();
+        Kubernetes.Shape = static cluster => cluster.WithoutDeployment();
         await Deployment.DeploysAsync();
     }
 
@@ -34,31 +26,31 @@ public sealed class HelmReleaseTests : IDisposable
     public async Task A_release_without_a_mark_belongs_to_the_owner_of_its_cluster_until_the_user_marks_it()
     {
         const string Marking = "kubectl --kubeconfig own.conf annotate --overwrite namespace shop rocketaspire.release/fixed=";
-        await _kubernetes.InstallAsync("fixed");
-        _kubernetes.Answer(Marking);
-        _kubernetes.Add("", "{kind: Namespace, metadata: {name: billing, annotations: {rocketaspire.application: Billing/staging}}}");
-        _kubernetes.Answer("kubectl label --overwrite namespace shop rocketmq-client/billing=true");
+        await Kubernetes.InstallAsync("fixed");
+        Kubernetes.Answer(Marking);
+        Kubernetes.Add("", "{kind: Namespace, metadata: {name: billing, annotations: {rocketaspire.application: Billing/staging}}}");
+        Kubernetes.Answer("kubectl label --overwrite namespace shop rocketmq-client/billing=true");
         await Deployment.RefusesAsync($"run {Marking}staging", Staging);
-        _kubernetes.Answer(Marking + "staging");
+        Kubernetes.Answer(Marking + "staging");
         await Deployment.DeploysAsync(Staging);
     }
 
     [Fact]
     public async Task A_release_in_the_former_namespace_is_named_until_it_is_gone()
     {
-        await _kubernetes.InstallAsync(null);
-        _kubernetes.UseHelm("moved", null);
+        await Kubernetes.InstallAsync(null);
+        Kubernetes.UseHelm("moved", null);
         Assert.Contains("remove it with helm --kubeconfig own.conf uninstall production -n shop", await Deployment.RunAsync());
         Assert.Equal(Services, Deployment.Calls[^1]);
-        _kubernetes.Answer("kubectl -n shop delete deployments");
+        Kubernetes.Answer("kubectl -n shop delete deployments");
         await Deployment.DeploysAsync();
     }
 
     [Fact]
     public async Task Advised_commands_quote_a_kubeconfig_with_a_blank()
     {
-        await _kubernetes.InstallAsync(null);
-        _kubernetes.UseHelm("moved", null, "my files");
+        await Kubernetes.InstallAsync(null);
+        Kubernetes.UseHelm("moved", null, "my files");
         Assert.Contains("helm --kubeconfig \"my files\" uninstall", await Deployment.RunAsync());
         await Deployment.RefusesAsync("--with 'kubectl --kubeconfig \"my files\"'", "--broker-cpus=3");
     }

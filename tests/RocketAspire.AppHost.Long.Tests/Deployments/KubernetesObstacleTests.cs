@@ -1,27 +1,17 @@
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Tests.Publishing;
-using RocketAspire.Production.Programs;
 using static RocketAspire.Hosting.Tests.Publishing.FakeKubernetes;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.AppHost.Long.Tests.Deployments;
 
-public sealed class KubernetesObstacleTests : IDisposable
+public sealed class KubernetesObstacleTests : KubernetesDeployCase
 {
-    private const string Pending = "{phase: Pending}";
     private const string Waiting = "{phase: Pending, containerStatuses: [state: {waiting: {message: no key, reason: ";
     private const string Unpulled = Waiting + "ImagePullBackOff}}]}";
     private const string NoMemory = "{phase: Pending, conditions: [{reason: Unschedulable, message: 1 Insufficient memory.}]}";
     private const string Crashing =
         "{containerStatuses: [{name: broker, restartCount: 4, lastState: {terminated: {reason: OOMKilled, exitCode: 137}}}]}";
-
-    private static readonly ProgramAnswer Messages = new(1, "", "command terminated with exit code 1");
-
-    private readonly FakeKubernetes _kubernetes = new();
-
-    private TestDeployment Deployment => _kubernetes.Deployment;
-
-    public void Dispose() => _kubernetes.Dispose();
 
     [Theory]
     [InlineData("broker-a-0", Waiting + "CreateContainerConfigError}}]}", "", "broker-a-0 can't start: no key")]
@@ -33,11 +23,11 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("proxy", "{conditions: [{type: ReplicaFailure, status: 'True', message: quota}]}", "", "proxy can't create its pods")]
     public async Task A_lasting_obstacle_ends_each_deployment_until_it_is_removed(string name, string status, string remark, string words)
     {
-        _kubernetes.Events = $"{name} {remark}";
-        _kubernetes.Trouble = one => one.Name == name ? FailingAgainAt(10, status) : null;
+        Kubernetes.Events = $"{name} {remark}";
+        Kubernetes.Trouble = one => one.Name == name ? FailingAgainAt(10, status) : null;
         await Deployment.RefusesAsync(words);
-        Assert.InRange(_kubernetes.Seconds, 30, 60);
-        _kubernetes.Trouble = static _ => null;
+        Assert.InRange(Kubernetes.Seconds, 30, 60);
+        Kubernetes.Trouble = static _ => null;
         await Deployment.DeploysAsync();
     }
 
@@ -49,15 +39,15 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("data-broker-a-0", Pending, "Provisioning at work\ndata-broker-a-0 ExternalProvisioning waiting", 90)]
     public async Task A_passing_obstacle_is_waited_for_and_the_dashboard_is_not(string name, string status, string remark, int seconds)
     {
-        _kubernetes.Add("rocketmq", """
+        Kubernetes.Add("rocketmq", """
             kind: Pod
             metadata: {name: dashboard-1, labels: {app.kubernetes.io/name: rocketmq, app.kubernetes.io/component: dashboard}}
             """);
-        _kubernetes.Events = $"{name} {remark}";
-        _kubernetes.Trouble = one => one.Name == "dashboard-1" ? NoMemory
-            : one.Name == name && _kubernetes.Seconds < seconds ? status : null;
+        Kubernetes.Events = $"{name} {remark}";
+        Kubernetes.Trouble = one => one.Name == "dashboard-1" ? NoMemory
+            : one.Name == name && Kubernetes.Seconds < seconds ? status : null;
         await Deployment.DeploysAsync();
-        Assert.Equal(seconds, _kubernetes.Seconds);
+        Assert.Equal(seconds, Kubernetes.Seconds);
     }
 
     [Theory]
@@ -66,8 +56,8 @@ public sealed class KubernetesObstacleTests : IDisposable
     public async Task The_advised_setting_replaces_pods_that_never_started_in_a_cluster_with_messages(
         string status, string setting, string wrong, string right)
     {
-        _kubernetes.Store = Messages;
-        _kubernetes.Trouble = one => one.IsNode && one["spec"].Text.Contains(wrong) ? status : null;
+        Kubernetes.Store = Messages;
+        Kubernetes.Trouble = one => one.IsNode && one["spec"].Text.Contains(wrong) ? status : null;
         await Deployment.RefusesAsync("RocketMQ:rocketmq:" + setting, $"--RocketMQ:rocketmq:{setting}={wrong}");
         await Deployment.DeploysAsync($"--RocketMQ:rocketmq:{setting}={right}");
     }
@@ -78,16 +68,16 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("controller", 2, false)]
     public async Task The_set_up_needs_one_name_server_or_most_controllers(string topology, int pending, bool deploys)
     {
-        _kubernetes.Shape = cluster => cluster.WithTopology(topology).WithRelease("5.5.0").WithNameServers(3);
-        _kubernetes.Trouble = one =>
-            one.IsNode && one.IsOfNameServers && one.Name[^1] - '0' < pending && _kubernetes.Seconds < 60 ? NoMemory : null;
+        Kubernetes.Shape = cluster => cluster.WithTopology(topology).WithRelease("5.5.0").WithNameServers(3);
+        Kubernetes.Trouble = one =>
+            one.IsNode && one.IsOfNameServers && one.Name[^1] - '0' < pending && Kubernetes.Seconds < 60 ? NoMemory : null;
         await (deploys ? Deployment.DeploysAsync() : Deployment.RefusesAsync("namesrv-0 can't be scheduled"));
     }
 
     [Fact]
     public async Task Failures_before_all_nodes_have_an_address_end_no_wait()
     {
-        _kubernetes.Trouble = one => (one.Name, _kubernetes.Seconds) switch
+        Kubernetes.Trouble = one => (one.Name, Kubernetes.Seconds) switch
         {
             ("namesrv-0", < 20) => Pending,
             ("broker-a-0", < 80) => FailingAgainAt(10, Crashing),
@@ -101,19 +91,19 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("--broker-cpus=4", "ask for less with RocketMQ:rocketmq:BrokerCpus;")]
     public async Task Fewer_processors_are_advised_only_when_a_broker_can_ask_for_fewer(string setting, string words)
     {
-        _kubernetes.Trouble = static one => one.IsNode ? Unschedulable("1 Insufficient cpu.") : null;
+        Kubernetes.Trouble = static one => one.IsNode ? Unschedulable("1 Insufficient cpu.") : null;
         await Deployment.RefusesAsync(words, setting);
     }
 
     [Fact]
     public async Task The_patience_counts_from_the_first_failure()
     {
-        _kubernetes.Trouble = static one => one.Name == "data-broker-a-0" ? Pending : null;
-        _kubernetes.Override = call => call.Contains("get events")
-            ? Says($"data-broker-a-0 Provisioning{(_kubernetes.Seconds is < 55 or 70 ? "" : "Failed")} disk")
+        Kubernetes.Trouble = static one => one.Name == "data-broker-a-0" ? Pending : null;
+        Kubernetes.Override = call => call.Contains("get events")
+            ? Says($"data-broker-a-0 Provisioning{(Kubernetes.Seconds is < 55 or 70 ? "" : "Failed")} disk")
             : null;
         await Deployment.RefusesAsync("has no volume");
-        Assert.Equal(100, _kubernetes.Seconds);
+        Assert.Equal(100, Kubernetes.Seconds);
     }
 
     [Theory]
@@ -121,14 +111,14 @@ public sealed class KubernetesObstacleTests : IDisposable
     [InlineData("generation: 1", "old", "{phase: Failed, containerStatuses: [state: {waiting: {reason: ErrImagePull}}]}")]
     public async Task A_leaving_pod_makes_room_and_an_evicted_one_is_no_obstacle(string field, string name, string status)
     {
-        _kubernetes.Add("rocketmq", $$"""
+        Kubernetes.Add("rocketmq", $$"""
             kind: Pod
             metadata: {name: old, {{field}}, labels: {app.kubernetes.io/name: rocketmq, app.kubernetes.io/component: setup} }
             """);
-        _kubernetes.Trouble = one => one.Name == name && _kubernetes.Seconds < 65 ? status : null;
+        Kubernetes.Trouble = one => one.Name == name && Kubernetes.Seconds < 65 ? status : null;
         await Deployment.DeploysAsync();
     }
 
     private string FailingAgainAt(int seconds, string status) =>
-        _kubernetes.Seconds < seconds ? status : status.Replace("restartCount: 4", "restartCount: 5");
+        Kubernetes.Seconds < seconds ? status : status.Replace("restartCount: 4", "restartCount: 5");
 }

@@ -21,12 +21,7 @@ public sealed class NameServersParameterTests : TemporaryFolderCase
         string condition
     )
     {
-        var parameter = await PublishAsync(args, builder =>
-        {
-            var cluster = builder.AddRocketMQ("rocketmq");
-            if (EnvironmentOf(environment) is { } resource) builder.AddResource(resource);
-            return cluster;
-        });
+        var parameter = await PublishAsync(environment, args);
         Assert.Equal(expected, parameter.Default?.GetDefaultValue());
         Assert.StartsWith("Name servers of the RocketMQ cluster that the application", parameter.Description, StringComparison.Ordinal);
         Assert.Contains(condition, parameter.Description, StringComparison.Ordinal);
@@ -35,34 +30,21 @@ public sealed class NameServersParameterTests : TemporaryFolderCase
     [Fact]
     public async Task Calls_after_the_cluster_was_added_count()
     {
-        var parameter = await PublishAsync("", builder =>
-        {
-            builder.AddResource(new DockerComposeEnvironmentResource());
-            return builder.AddRocketMQ("rocketmq").WithNameServers(1);
-        });
+        var parameter = await PublishAsync("compose", "", static cluster => cluster.WithNameServers(1));
         Assert.Equal("namesrv-1:9876", parameter.Default?.GetDefaultValue());
     }
 
     [Fact]
     public async Task Names_that_two_clusters_have_are_no_default()
     {
-        var parameter = await PublishAsync("", builder =>
-        {
-            builder.AddResource(new DockerComposeEnvironmentResource());
-            builder.AddRocketMQ("other");
-            return builder.AddRocketMQ("rocketmq");
-        });
+        var parameter = await PublishAsync("compose", "", before: static builder => builder.AddRocketMQ("other"));
         Assert.Null(parameter.Default);
     }
 
     [Fact]
     public async Task A_value_of_the_users_wins()
     {
-        var parameter = await PublishAsync("--Parameters:rocketmq-name-servers=10.9.9.9:9876", builder =>
-        {
-            builder.AddResource(new DockerComposeEnvironmentResource());
-            return builder.AddRocketMQ("rocketmq");
-        });
+        var parameter = await PublishAsync("compose", "--Parameters:rocketmq-name-servers=10.9.9.9:9876");
         Assert.Equal("10.9.9.9:9876", await parameter.GetValueAsync(TestContext.Current.CancellationToken));
     }
 
@@ -75,14 +57,19 @@ public sealed class NameServersParameterTests : TemporaryFolderCase
     };
 
     private async Task<ParameterResource> PublishAsync(
+        string environment,
         string args,
-        Func<IDistributedApplicationBuilder, IResourceBuilder<RocketMQClusterResource>> compose
+        Action<IResourceBuilder<RocketMQClusterResource>>? shape = null,
+        Action<IDistributedApplicationBuilder>? before = null
     )
     {
         ParameterResource? parameter = null;
         await Pipeline.RunAsync(Folder.Path, "publish", args.Split(' ', StringSplitOptions.RemoveEmptyEntries), builder =>
         {
-            var cluster = compose(builder);
+            before?.Invoke(builder);
+            var cluster = builder.AddRocketMQ("rocketmq");
+            shape?.Invoke(cluster);
+            if (EnvironmentOf(environment) is { } resource) builder.AddResource(resource);
             parameter = Assert.IsType<ParameterResource>(Assert.Single(cluster.Resource.ConnectionStringExpression.ValueProviders));
         });
         return parameter!;

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.AppHosts;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.AppHost.Long.Tests.Failover;
@@ -35,8 +36,7 @@ public sealed partial class ConsoleFailoverTests : IDisposable
         _topology = topology;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology", topology, "--name-servers", "1", "--console", "true", "--proxy", "false", "--port-offset", "auto"], Ct);
-        await using var app = await builder.BuildAsync(Ct);
-        await app.StartAsync(Ct);
+        await using var app = await builder.StartAsync(Ct);
         _rocketmq = app.GetRocketMQ("rocketmq");
         await Eventually.TrueAsync("the console", () => ConsoleAddress().IsMatch(_terminal.ToString()), Limit);
         _http.BaseAddress = new(ConsoleAddress().Match(_terminal.ToString()).Groups[1].Value);

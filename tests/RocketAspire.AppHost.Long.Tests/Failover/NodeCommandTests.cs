@@ -8,20 +8,16 @@ using RocketAspire.TestSupport.AppHosts;
 
 namespace RocketAspire.AppHost.Long.Tests.Failover;
 
-public sealed class NodeCommandTests : IDisposable
+public sealed class NodeCommandTests
 {
     private const string Topic = "Commands";
 
-    private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
-        TestContext.Current.CancellationToken
-    );
-
-    public NodeCommandTests() => _limit.CancelAfter(TimeSpan.FromMinutes(3));
+    private readonly CancellationToken _limit = Limited(TimeSpan.FromMinutes(3));
 
     [Fact]
     public async Task Each_command_harms_its_node_as_it_says_and_each_remedy_heals_it()
     {
-        await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
+        await using var cluster = await FailoverCluster.StartAsync(_limit);
         await cluster.CreateTopicAsync(Topic, 1);
         await AcknowledgedAsync(cluster);
 
@@ -35,7 +31,7 @@ public sealed class NodeCommandTests : IDisposable
     {
         using var data = new TemporaryFolder();
         var deep = data[new string('x', 100)];
-        await using var cluster = await FailoverCluster.StartAsync(_limit.Token, "--topology", "single", "--data-path", deep);
+        await using var cluster = await FailoverCluster.StartAsync(_limit, "--topology", "single", "--data-path", deep);
         var node = cluster.Nodes.Cast<IRocketMQNode>().Single(n => n.Name == "broker-a");
         Assert.Contains(
             "\"delayMs\":0",
@@ -77,8 +73,6 @@ public sealed class NodeCommandTests : IDisposable
         );
         await cluster.CommandAsync("broker-a", "full-disk");
     }
-
-    public void Dispose() => _limit.Dispose();
 
     private static async Task ConsumersGetMessagesTwiceAndLateUntilTheRemedyAsync(FailoverCluster cluster)
     {

@@ -50,7 +50,7 @@ public sealed class AspireEnvironmentsTests : TemporaryFolderCase
     public async Task The_snippets_of_the_manual_publish_and_deploy_with_the_environments_of_Aspire()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "shell scripts stand in for docker, kubectl and helm");
-        WriteStandIns();
+        foreach (var name in (string[])["docker", "kubectl", "helm"]) Folder.WriteProgram("programs/" + name, StandIn + "\n");
         await BuildAsync();
 
         await PublishForDockerAsync();
@@ -138,18 +138,6 @@ public sealed class AspireEnvironmentsTests : TemporaryFolderCase
         return line[Variable.Length..];
     }
 
-    private void WriteStandIns()
-    {
-        if (OperatingSystem.IsWindows()) return;
-        Directory.CreateDirectory(Folder["programs"]);
-        foreach (var name in (string[])["docker", "kubectl", "helm"])
-        {
-            var path = Folder["programs/" + name];
-            File.WriteAllText(path, StandIn + "\n");
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
-    }
-
     private async Task BuildAsync()
     {
         var built = typeof(DistributedApplication).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!;
@@ -170,9 +158,8 @@ public sealed class AspireEnvironmentsTests : TemporaryFolderCase
             UsesMachineSources = true,
         }.Write(Folder, Program, "AppHost.cs");
 
-        var (code, output) = await Programs.RunAsync(
-            Folder["host"], null, "dotnet", "build", "-v", "q", "--nologo", "-p:RocketAspirePrecompile=false");
-        Assert.True(code == 0, output);
+        await Programs.RunAsync(
+            Folder["host"], null, "dotnet", "build", "-v", "q", "--nologo", "-p:RocketAspirePrecompile=false").SucceededAsync();
     }
 
     /// <summary>Runs a step as Aspire's command line tool does. Each snippet has an output folder and a cache of its own.</summary>
@@ -195,9 +182,7 @@ public sealed class AspireEnvironmentsTests : TemporaryFolderCase
             "--environment", "Production", "--Snippet", snippet,
         ];
 
-        var (code, output) = await Programs.RunAsync(Folder["host"], environment, "dotnet", args);
-
-        Assert.True(code == 0, output);
+        var output = await Programs.RunAsync(Folder["host"], environment, "dotnet", args).SucceededAsync();
         Assert.DoesNotContain("fail:", output, StringComparison.Ordinal);
         return File.ReadAllLines(calls);
     }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
@@ -10,33 +9,24 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV1;
 
-public sealed class AclBrokerTests : IAsyncDisposable
+public sealed class AclBrokerTests : TemporaryFolderCase
 {
     private static readonly AclCredentials Admin = new("rocketmq2", "a secret");
     private static readonly AclCredentials User = new("RocketMQ", "12345678");
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly List<IAsyncDisposable> _started = [];
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var part in Enumerable.Reverse(_started)) await part.DisposeAsync();
-        _folder.Dispose();
-    }
-
     [Fact]
     public async Task Only_signed_requests_are_served_and_refusals_are_SYSTEM_ERROR_with_Apaches_remark()
     {
-        var broker = await StartAsync();
+        await using var broker = await StartAsync();
         var refused = await broker.SendAsync("topicB", "unsigned");
         Assert.Equal(
             (ResponseCode.SystemError, "org.apache.rocketmq.acl.common.AclException: No accessKey is configured"),
-            (refused.Code, refused.Remark)
+            refused.Outcome()
         );
         var unknown = await broker.InvokeAsync(99999);
         Assert.Equal(ResponseCode.SystemError, unknown.Code);
 
-        var user = Client(User);
+        var user = broker.ClientOf(User);
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("topicB"), "signed"u8.ToArray(), user)).Code);
         Assert.Contains(
             "No default permission for topic:topicC",
@@ -44,24 +34,15 @@ public sealed class AclBrokerTests : IAsyncDisposable
             StringComparison.Ordinal
         );
         Assert.Equal(ResponseCode.RequestCodeNotSupported, (await broker.InvokeAsync(99999, client: user)).Code);
-        Assert.Contains(
-            "Need admin permission for request code=17",
-            (
-                await broker.InvokeAsync(
-                    RequestCode.UpdateAndCreateTopic,
-                    new CreateTopicRequestHeader { Topic = "new" }.ToExtFields(),
-                    client: user
-                )
-            ).Remark,
-            StringComparison.Ordinal
-        );
+        var creation = await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, new CreateTopicRequestHeader { Topic = "new" }, user);
+        Assert.Contains("Need admin permission for request code=17", creation.Remark, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Accounts_and_white_addresses_are_changed_by_admin_calls_at_once()
     {
-        var broker = await StartAsync();
-        var admin = Client(Admin);
+        await using var broker = await StartAsync();
+        var admin = broker.ClientOf(Admin);
         var made = new CreateAccessConfigRequestHeader
         {
             AccessKey = "brandnew",
@@ -69,11 +50,8 @@ public sealed class AclBrokerTests : IAsyncDisposable
             DefaultTopicPerm = "PUB",
             TopicPerms = "closed=DENY,open=PUB|SUB",
         };
-        Assert.Equal(
-            (ResponseCode.Success, null),
-            Answer(await broker.InvokeAsync(RequestCode.UpdateAndCreateAclConfig, made.ToExtFields(), client: admin))
-        );
-        var brandNew = Client(new AclCredentials("brandnew", "0123456789"));
+        await broker.InvokeAsync(RequestCode.UpdateAndCreateAclConfig, made, admin).SucceedsAsync();
+        var brandNew = broker.ClientOf(new AclCredentials("brandnew", "0123456789"));
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("whatever"), [1], brandNew)).Code);
         Assert.Equal(ResponseCode.SystemError, (await broker.SendAsync(TestBroker.Header("closed"), [1], brandNew)).Code);
 
@@ -88,13 +66,10 @@ public sealed class AclBrokerTests : IAsyncDisposable
             (version.ExtFields["brokerName"], version.ExtFields["brokerAddr"], version.ExtFields["clusterName"])
         );
 
-        Assert.Equal(
-            (ResponseCode.Success, null),
-            Answer(await broker.InvokeAsync(RequestCode.DeleteAclConfig, new ExtFields { { "accessKey", "brandnew" } }, client: admin))
-        );
+        Assert.Equal((ResponseCode.Success, null), await DeleteAsync());
         Assert.Equal(
             (ResponseCode.DeleteAclConfigFailed, "The accesskey[brandnew] corresponding to accessConfig has been deleted failed."),
-            Answer(await broker.InvokeAsync(RequestCode.DeleteAclConfig, new ExtFields { { "accessKey", "brandnew" } }, client: admin))
+            await DeleteAsync()
         );
         Assert.Contains(
             "No acl config for brandnew",
@@ -106,24 +81,24 @@ public sealed class AclBrokerTests : IAsyncDisposable
         Assert.Equal(
             (
                 ResponseCode.UpdateAndCreateAclConfigFailed,
-                "The accessKey=short and secretKey=0123456789 cannot be null and length should longer than 6"
+                "The accessKey=short and secretKey cannot be null and length should longer than 6"
             ),
-            Answer(await broker.InvokeAsync(RequestCode.UpdateAndCreateAclConfig, shortKey.ToExtFields(), client: admin))
+            await broker.InvokeAsync(RequestCode.UpdateAndCreateAclConfig, shortKey, admin).OutcomeAsync()
         );
 
         var white = new ExtFields { { "globalWhiteAddrs", "127.0.0.1" }, { "aclFileFullPath", "" } };
-        Assert.Equal(
-            (ResponseCode.Success, null),
-            Answer(await broker.InvokeAsync(RequestCode.UpdateGlobalWhiteAddrsConfig, white, client: admin))
-        );
+        await broker.InvokeAsync(RequestCode.UpdateGlobalWhiteAddrsConfig, white, client: admin).SucceedsAsync();
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync("anything", "unsigned")).Code);
+
+        Task<(int, string?)> DeleteAsync() =>
+            broker.InvokeAsync(RequestCode.DeleteAclConfig, new ExtFields { { "accessKey", "brandnew" } }, client: admin).OutcomeAsync();
     }
 
     [Fact]
     public async Task Accounts_are_told_to_admins_without_their_secrets()
     {
-        var broker = await StartAsync();
-        var answer = await broker.InvokeAsync(RequestCode.ListAccounts, client: Client(Admin));
+        await using var broker = await StartAsync();
+        var answer = await broker.InvokeAsync(RequestCode.ListAccounts, client: broker.ClientOf(Admin));
         Assert.Equal(ResponseCode.Success, answer.Code);
         var config = AclConfig.Decode(answer.Body.Span);
         Assert.True(config.Accounts.Single(static account => account.AccessKey == Admin.AccessKey).Admin);
@@ -134,7 +109,7 @@ public sealed class AclBrokerTests : IAsyncDisposable
         Assert.DoesNotContain(User.SecretKey, text, StringComparison.Ordinal);
         Assert.Contains(
             "Need admin permission",
-            (await broker.InvokeAsync(RequestCode.ListAccounts, client: Client(User))).Remark,
+            (await broker.InvokeAsync(RequestCode.ListAccounts, client: broker.ClientOf(User))).Remark,
             StringComparison.Ordinal
         );
         Assert.Equal(ResponseCode.SystemError, (await broker.InvokeAsync(RequestCode.ListAccounts)).Code);
@@ -163,15 +138,16 @@ public sealed class AclBrokerTests : IAsyncDisposable
     [Fact]
     public async Task A_slave_with_an_admin_account_follows_a_master_that_asks_for_one()
     {
-        var master = await StartAsync(options => options with { Role = BrokerRole.SyncMaster, InSyncReplicas = 2, TotalReplicas = 2 });
-        await master.IsFollowedAsync(static slave => slave with { Credentials = Admin }, Client(Admin));
+        await using var master = await StartAsync(options =>
+            options with { Role = BrokerRole.SyncMaster, InSyncReplicas = 2, TotalReplicas = 2 });
+        await master.IsFollowedAsync(static slave => slave with { Credentials = Admin }, master.ClientOf(Admin));
     }
 
     [Fact]
     public async Task The_VIP_port_answers_all_but_pulls_and_asks_for_accounts_too()
     {
-        var broker = await StartAsync();
-        var admin = Client(Admin);
+        await using var broker = await StartAsync();
+        var admin = broker.ClientOf(Admin);
         var port = broker.Node.Endpoint.Port;
         var vip = $"127.0.0.1:{port - 2}";
         async Task<RemotingCommand> AskAsync(int code, ExtFields fields, RemotingClient client) =>
@@ -184,7 +160,7 @@ public sealed class AclBrokerTests : IAsyncDisposable
 
         Assert.Equal(ResponseCode.Success, (await AskAsync(RequestCode.SendMessageV2, TestBroker.Header("T").ToExtFieldsV2(), admin)).Code);
         var pull = await AskAsync(RequestCode.PullMessage, TestBroker.PullHeader("T").ToExtFields(), admin);
-        Assert.Equal((ResponseCode.RequestCodeNotSupported, " request type 11 not supported"), Answer(pull));
+        Assert.Equal((ResponseCode.RequestCodeNotSupported, " request type 11 not supported"), pull.Outcome());
         Assert.Equal(
             ResponseCode.SystemError,
             (await AskAsync(RequestCode.SendMessageV2, TestBroker.Header("T").ToExtFieldsV2(), broker.Client)).Code
@@ -208,28 +184,17 @@ public sealed class AclBrokerTests : IAsyncDisposable
         Assert.EndsWith("it is this broker's VIP port (listenPort - 2)", error.Message, StringComparison.Ordinal);
     }
 
-    private static (int Code, string? Remark) Answer(RemotingCommand response) => (response.Code, response.Remark);
-
-    private string File() => _folder["plain_acl.yml"];
-
-    private RemotingClient Client(AclCredentials credentials)
-    {
-        var client = new RemotingClient(new RemotingClientOptions { Credentials = credentials }, NullLoggerFactory.Instance);
-        _started.Add(client);
-        return client;
-    }
+    private string File() => Folder["plain_acl.yml"];
 
     private async Task<TestBroker> StartAsync(Func<BrokerOptions, BrokerOptions>? change = null)
     {
         await System.IO.File.WriteAllTextAsync(File(), AclRulesTests.Rules, Ct);
         var port = FreePorts.Next();
-        var broker = await TestBroker.StartAsync(options => (change?.Invoke(options) ?? options) with
+        return await TestBroker.StartAsync(options => (change?.Invoke(options) ?? options) with
         {
             ListenPort = port,
             HaListenPort = port + 1,
-            Acl = new AclOptions(_folder.Path, File(), _folder["acl"]),
+            Acl = new AclOptions(Folder.Path, File(), Folder["acl"]),
         });
-        _started.Add(broker);
-        return broker;
     }
 }

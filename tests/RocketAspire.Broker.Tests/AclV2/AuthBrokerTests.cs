@@ -1,34 +1,23 @@
 using System.Text;
-using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.AclV1;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.AclV2;
 
-public sealed class AuthBrokerTests : IAsyncDisposable
+public sealed class AuthBrokerTests : TemporaryFolderCase
 {
     private static readonly AclCredentials Root = new("root", "root's");
     private static readonly AclCredentials Alice = new("alice", "alice's");
     private static readonly AuthOptions On = new() { Authentication = true, Authorization = true, FirstUsers = [Root] };
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly List<IAsyncDisposable> _started = [];
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var part in Enumerable.Reverse(_started)) await part.DisposeAsync();
-        _folder.Dispose();
-    }
-
     [Fact]
     public async Task Who_isnt_known_or_allowed_gets_NO_PERMISSION_with_Apaches_remark()
     {
-        var broker = await StartAsync(On);
+        await using var broker = await StartAsync(On);
         await MakeAsync(
             broker,
             Alice,
@@ -45,8 +34,8 @@ public sealed class AuthBrokerTests : IAsyncDisposable
             "User:alice has no permission to access Topic:ordersOld from 127.0.0.1, the decision is deny.",
             await RefusedAsync(broker, Alice, "ordersOld")
         );
-        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("orders"), [1], Client(Alice))).Code);
-        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("payments"), [1], Client(Root))).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("orders"), [1], broker.ClientOf(Alice))).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("payments"), [1], broker.ClientOf(Root))).Code);
 
         Assert.Equal((0, null), await ChangeAsync(broker, RequestCode.AuthUpdateUser, "username", "alice", """{"userStatus":"disable"}"""));
         Assert.Equal("User:alice is disabled.", await RefusedAsync(broker, Alice));
@@ -63,25 +52,25 @@ public sealed class AuthBrokerTests : IAsyncDisposable
                 """[{"resource":"Topic:*","actions":["Pub","Sub"],"sourceIps":["127.0.0.1"],"decision":"Allow"}]"""
             );
         }
-        var again = await StartAsync(On);
-        var users = UserInfo.DecodeList((await again.InvokeAsync(RequestCode.AuthListUser, client: Client(Root))).Body.Span);
+        await using var again = await StartAsync(On);
+        var users = UserInfo.DecodeList((await again.InvokeAsync(RequestCode.AuthListUser, client: again.ClientOf(Root))).Body.Span);
         Assert.Equal([new("alice", "alice's", "Normal", "enable"), new("root", "root's", "Super", "enable")], users);
         var acl = (
             await again.InvokeAsync(
                 RequestCode.AuthListAcl,
                 new() { { "subjectFilter", "User:al" }, { "resourceFilter", "Topic" } },
-                client: Client(Root)
+                client: again.ClientOf(Root)
             )
         ).Body;
         Assert.Equal(
             """[{"policies":[{"entries":[{"actions":["Pub","Sub"],"decision":"Allow","resource":"Topic:*","sourceIps":["127.0.0.1"]}],"policyType":"Custom"}],"subject":"User:alice"}]""",
             Encoding.UTF8.GetString(acl.Span));
-        Assert.Equal(ResponseCode.Success, (await again.SendAsync(TestBroker.Header("orders"), [1], Client(Alice))).Code);
+        Assert.Equal(ResponseCode.Success, (await again.SendAsync(TestBroker.Header("orders"), [1], again.ClientOf(Alice))).Code);
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
-                File.GetUnixFileMode(_folder["store/config/auth"])
+                File.GetUnixFileMode(Folder["store/config/auth"])
             );
         }
     }
@@ -89,7 +78,7 @@ public sealed class AuthBrokerTests : IAsyncDisposable
     [Fact]
     public async Task Only_super_users_change_super_users()
     {
-        var broker = await StartAsync(On);
+        await using var broker = await StartAsync(On);
         await MakeAsync(broker, Alice, """[{"resource":"Cluster:*","actions":["All"],"decision":"Allow"}]""");
         Assert.Equal(
             (1, "The super user can only be create by super user"),
@@ -113,15 +102,14 @@ public sealed class AuthBrokerTests : IAsyncDisposable
             await ChangeAsync(broker, RequestCode.AuthCreateUser, "username", "bob", """{"password":"x"}""", Alice)
         );
         Assert.Equal((0, null), await ChangeAsync(broker, RequestCode.AuthDeleteUser, "username", "bob", "", Alice));
-        Assert.True(
-            (await broker.InvokeAsync(RequestCode.AuthGetUser, new() { { "username", "bob" } }, client: Client(Alice))).Body.IsEmpty
-        );
+        var bob = await broker.InvokeAsync(RequestCode.AuthGetUser, new() { { "username", "bob" } }, client: broker.ClientOf(Alice));
+        Assert.True(bob.Body.IsEmpty);
     }
 
     [Fact]
     public async Task A_policy_is_deleted_alone_or_with_all_others()
     {
-        var broker = await StartAsync(On);
+        await using var broker = await StartAsync(On);
         await MakeAsync(
             broker,
             Alice,
@@ -129,17 +117,16 @@ public sealed class AuthBrokerTests : IAsyncDisposable
         );
         async Task<(int, string?)> DeleteAsync(string? resource)
         {
-            var answer = await broker.InvokeAsync(
+            return await broker.InvokeAsync(
                 RequestCode.AuthDeleteAcl,
                 new() { { "subject", "User:alice" }, { "resource", resource } },
-                client: Client(Root)
-            );
-            return (answer.Code, answer.Remark);
+                client: broker.ClientOf(Root)
+            ).OutcomeAsync();
         }
 
         Assert.Equal((0, null), await DeleteAsync("Topic:a"));
         Assert.Equal((16, "The resource type is null."), await DeleteAsync("Topics:b"));
-        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("b"), [1], Client(Alice))).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("b"), [1], broker.ClientOf(Alice))).Code);
         Assert.Equal((0, null), await DeleteAsync(null));
         Assert.Equal((16, "The acl is not exist."), await DeleteAsync(null));
         Assert.EndsWith("no matched policies.", await RefusedAsync(broker, Alice, "b"), StringComparison.Ordinal);
@@ -148,30 +135,31 @@ public sealed class AuthBrokerTests : IAsyncDisposable
     [Fact]
     public async Task Accounts_of_ACL_1_become_users_once()
     {
-        await File.WriteAllTextAsync(_folder["plain_acl.yml"], AclRulesTests.Rules, Ct);
-        var options = On with { Migrate = new AclOptions(_folder.Path, _folder["plain_acl.yml"], _folder["acl"]) };
-        var broker = await StartAsync(options);
+        await File.WriteAllTextAsync(Folder["plain_acl.yml"], AclRulesTests.Rules, Ct);
+        var options = On with { Migrate = new AclOptions(Folder.Path, Folder["plain_acl.yml"], Folder["acl"]) };
+        await using var broker = await StartAsync(options);
         var user = new AclCredentials("RocketMQ", "12345678");
-        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("topicB"), [1], Client(user))).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("topicB"), [1], broker.ClientOf(user))).Code);
         Assert.EndsWith("the decision is deny.", await RefusedAsync(broker, user, "topicA"), StringComparison.Ordinal);
         Assert.EndsWith("the decision is deny.", await RefusedAsync(broker, user, "unheard"), StringComparison.Ordinal);
         Assert.Equal(
             ResponseCode.Success,
-            (await broker.SendAsync(TestBroker.Header("topicA"), [1], Client(new("rocketmq2", "a secret")))).Code
+            (await broker.SendAsync(TestBroker.Header("topicA"), [1], broker.ClientOf(new("rocketmq2", "a secret")))).Code
         );
         Assert.Equal((0, null), await ChangeAsync(broker, RequestCode.AuthUpdateUser, "username", "RocketMQ", """{"password":"new"}"""));
         await broker.DisposeAsync();
-        Assert.Equal("check signature failed.", await RefusedAsync(await StartAsync(options), user, "topicB"));
+        await using var again = await StartAsync(options);
+        Assert.Equal("check signature failed.", await RefusedAsync(again, user, "topicB"));
     }
 
     [Fact]
     public async Task A_migration_without_a_file_does_not_claim_that_clients_are_refused()
     {
         var logs = new CollectedLogs();
-        var auth = On with { Migrate = new AclOptions(_folder.Path, _folder["plain_acl.yml"], _folder["acl"]) };
+        var auth = On with { Migrate = new AclOptions(Folder.Path, Folder["plain_acl.yml"], Folder["acl"]) };
         await using var broker = await TestBroker.StartAsync(options => options with { Auth = auth }, loggerFactory: logs);
-        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("a"), [1], Client(Root))).Code);
-        Assert.False(logs.Contains(_folder["plain_acl.yml"]), logs.ToString());
+        Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("a"), [1], broker.ClientOf(Root))).Code);
+        Assert.False(logs.Contains(Folder["plain_acl.yml"]), logs.ToString());
     }
 
     [Fact]
@@ -179,13 +167,13 @@ public sealed class AuthBrokerTests : IAsyncDisposable
     {
         await using var broker = await TestBroker.StartAsync();
         var answer = await broker.InvokeAsync(RequestCode.AuthListUser);
-        Assert.Equal((1, "authenticationEnabled is false at this broker"), (answer.Code, answer.Remark));
+        Assert.Equal((1, "authenticationEnabled is false at this broker"), answer.Outcome());
     }
 
     [Fact]
     public async Task A_slave_that_is_a_super_user_follows_its_master()
     {
-        var master = await StartAsync(On, static options =>
+        await using var master = await StartAsync(On, static options =>
             options with
             {
                 Role = BrokerRole.SyncMaster,
@@ -193,7 +181,7 @@ public sealed class AuthBrokerTests : IAsyncDisposable
                 TotalReplicas = 2,
             }
         );
-        await master.IsFollowedAsync(static slave => slave with { Credentials = Root, Auth = On }, Client(Root));
+        await master.IsFollowedAsync(static slave => slave with { Credentials = Root, Auth = On }, master.ClientOf(Root));
     }
 
     [Fact]
@@ -253,9 +241,9 @@ public sealed class AuthBrokerTests : IAsyncDisposable
     [InlineData("5.5", ResponseCode.TopicNotExist)]
     public async Task On_5_5_a_pop_of_lite_topics_needs_no_permission(string? release, int code)
     {
-        var broker = await StartAsync(On, options => options with { BehaveLike = ImitatedRelease.Find(release) });
+        await using var broker = await StartAsync(On, options => options with { BehaveLike = ImitatedRelease.Find(release) });
         await MakeAsync(broker, Alice, """[{"resource":"Topic:orders","actions":["Pub"],"decision":"Allow"}]""");
-        var consumer = new Lite.LiteConsumer(broker) { Client = Client(Alice) };
+        var consumer = new Lite.LiteConsumer(broker) { Client = broker.ClientOf(Alice) };
 
         await Eventually.TrueAsync("the broker to take pops", async () => (await consumer.PopAsync()).Code != ResponseCode.SystemBusy);
 
@@ -267,7 +255,7 @@ public sealed class AuthBrokerTests : IAsyncDisposable
 
     private async Task<string?> RefusedAsync(TestBroker broker, AclCredentials? who, string topic = "orders")
     {
-        var answer = await broker.SendAsync(TestBroker.Header(topic), [1], who is null ? null : Client(who));
+        var answer = await broker.SendAsync(TestBroker.Header(topic), [1], who is null ? null : broker.ClientOf(who));
         Assert.Equal(ResponseCode.NoPermission, answer.Code);
         return answer.Remark;
     }
@@ -299,21 +287,12 @@ public sealed class AuthBrokerTests : IAsyncDisposable
         AclCredentials? who = null
     )
     {
-        var answer = await broker.InvokeAsync(code, new() { { field, value } }, Encoding.UTF8.GetBytes(body), Client(who ?? Root));
-        return (answer.Code, answer.Remark);
-    }
-
-    private RemotingClient Client(AclCredentials credentials)
-    {
-        var client = new RemotingClient(new RemotingClientOptions { Credentials = credentials }, NullLoggerFactory.Instance);
-        _started.Add(client);
-        return client;
+        var client = broker.ClientOf(who ?? Root);
+        return await broker.InvokeAsync(code, new() { { field, value } }, Encoding.UTF8.GetBytes(body), client).OutcomeAsync();
     }
 
     private async Task<TestBroker> StartAsync(AuthOptions auth, Func<BrokerOptions, BrokerOptions>? change = null)
     {
-        var broker = await TestBroker.StartAsync(options => (change?.Invoke(options) ?? options) with { Auth = auth }, _folder);
-        _started.Add(broker);
-        return broker;
+        return await TestBroker.StartAsync(options => (change?.Invoke(options) ?? options) with { Auth = auth }, Folder);
     }
 }

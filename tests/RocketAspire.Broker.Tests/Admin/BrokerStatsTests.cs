@@ -41,7 +41,7 @@ public sealed class BrokerStatsTests
         var records = await broker.PulledAsync("orders");
         // Not due before the test ends: its delivery counts as one more.
         var back = new ConsumerSendMsgBackRequestHeader { Offset = records[0].PhysicalOffset, Group = "consumers", DelayLevel = 5 };
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back)).Code);
         clock.Advance(TimeSpan.FromSeconds(10));
         Assert.Equal(3, (await AskAsync(broker, "TOPIC_PUT_NUMS", "orders"))!.Minute.Sum);
         Assert.Equal(records.Sum(static r => r.TotalSize), (await AskAsync(broker, "TOPIC_PUT_SIZE", "orders"))!.Minute.Sum);
@@ -56,12 +56,9 @@ public sealed class BrokerStatsTests
 
     private static async Task<BrokerStatsData?> AskAsync(TestBroker broker, string name, string key)
     {
-        var response = await broker.InvokeAsync(
-            RequestCode.ViewBrokerStatsData,
-            new ViewBrokerStatsDataRequestHeader(name, key).ToExtFields()
-        );
+        var response = await broker.InvokeAsync(RequestCode.ViewBrokerStatsData, new ViewBrokerStatsDataRequestHeader(name, key));
         if (response.Code == 0) return BrokerStatsData.Decode(response.Body.Span);
-        Assert.Equal((ResponseCode.SystemError, $"The stats <{name}> <{key}> not exist"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, $"The stats <{name}> <{key}> not exist"), response.Outcome());
         return null;
     }
 }

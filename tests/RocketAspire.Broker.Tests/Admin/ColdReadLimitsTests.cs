@@ -4,7 +4,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
-public sealed class ColdReadLimitsTests
+public sealed class ColdReadLimitsTests : BrokerTest
 {
     /// <summary>
     /// The bodies are those of mqadmin's updateColdDataFlowCtrGroupConfig and removeColdDataFlowCtrGroupConfig; the answer is what Apache's
@@ -13,24 +13,22 @@ public sealed class ColdReadLimitsTests
     [Fact]
     public async Task Limits_on_cold_reads_are_set_told_and_removed_group_by_group()
     {
-        await using var broker = await TestBroker.StartAsync();
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateColdDataFlowCtrConfig, null, "slow=100\n"u8.ToArray())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.UpdateColdDataFlowCtrConfig, null, "slow=100\n"u8.ToArray())).Code);
         Assert.Equal(
             """{"cgColdReadThreshold":3145728,"configTable":{"slow":100},"globalAcc":0,"globalColdReadThreshold":104857600,"runtimeTable":{}}""",
-            await ReportedAsync(broker)
+            await ReportedAsync(Broker)
         );
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.RemoveColdDataFlowCtrConfig, null, "slow"u8.ToArray())).Code);
-        Assert.Contains("\"configTable\":{}", await ReportedAsync(broker), StringComparison.Ordinal);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.RemoveColdDataFlowCtrConfig, null, "slow"u8.ToArray())).Code);
+        Assert.Contains("\"configTable\":{}", await ReportedAsync(Broker), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_limit_that_is_no_number_is_refused()
     {
-        await using var broker = await TestBroker.StartAsync();
         Assert.Equal(
             ResponseCode.SystemError,
-            (await broker.InvokeAsync(RequestCode.UpdateColdDataFlowCtrConfig, null, "slow=much\n"u8.ToArray())).Code
+            (await Broker.InvokeAsync(RequestCode.UpdateColdDataFlowCtrConfig, null, "slow=much\n"u8.ToArray())).Code
         );
     }
 

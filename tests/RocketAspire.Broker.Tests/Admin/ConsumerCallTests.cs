@@ -20,16 +20,10 @@ public sealed class ConsumerCallTests : BrokerTest
             request.CreateResponse(0, body: Encoding.UTF8.GetBytes("info for " + request.ExtFields["clientId"]))
         );
         await JoinAsync(Broker, consumer, "c1");
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerRunningInfo,
-            new GetConsumerRunningInfoRequestHeader(Group, "c1").ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.GetConsumerRunningInfo, new GetConsumerRunningInfoRequestHeader(Group, "c1"));
         Assert.Equal((0, "info for c1"), (response.Code, Encoding.UTF8.GetString(response.Body.Span)));
-        response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerRunningInfo,
-            new GetConsumerRunningInfoRequestHeader(Group, "c2").ToExtFields()
-        );
-        Assert.Equal((ResponseCode.SystemError, "The Consumer <consumers> <c2> not online"), (response.Code, response.Remark));
+        response = await Broker.InvokeAsync(RequestCode.GetConsumerRunningInfo, new GetConsumerRunningInfoRequestHeader(Group, "c2"));
+        Assert.Equal((ResponseCode.SystemError, "The Consumer <consumers> <c2> not online"), response.Outcome());
     }
 
     [Fact]
@@ -45,9 +39,9 @@ public sealed class ConsumerCallTests : BrokerTest
         var sent = await Broker.SentAsync("orders", "a");
         var response = await Broker.InvokeAsync(
             RequestCode.ConsumeMessageDirectly,
-            new ConsumeMessageDirectlyRequestHeader(Group, "c1", sent.MsgId, null).ToExtFields()
+            new ConsumeMessageDirectlyRequestHeader(Group, "c1", sent.MsgId, null)
         );
-        Assert.Equal((0, "done"), (response.Code, response.Remark));
+        Assert.Equal((0, "done"), response.Outcome());
         Assert.Equal(
             ("broker-a", "a"),
             (seen!.ExtFields["brokerName"], TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(seen.Body))))
@@ -56,7 +50,7 @@ public sealed class ConsumerCallTests : BrokerTest
         {
             response = await Broker.InvokeAsync(
                 RequestCode.ConsumeMessageDirectly,
-                new ConsumeMessageDirectlyRequestHeader(Group, "c1", id, null).ToExtFields()
+                new ConsumeMessageDirectlyRequestHeader(Group, "c1", id, null)
             );
             Assert.Equal(ResponseCode.SystemError, response.Code);
         }
@@ -72,10 +66,7 @@ public sealed class ConsumerCallTests : BrokerTest
             return null;
         });
         client = await JoinAsync(Broker, consumer, "c1");
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetConsumerRunningInfo,
-            new GetConsumerRunningInfoRequestHeader(Group, "c1").ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.GetConsumerRunningInfo, new GetConsumerRunningInfoRequestHeader(Group, "c1"));
         Assert.Equal(ResponseCode.SystemError, response.Code);
         Assert.StartsWith("invoke consumer <consumers> <c1> Exception: ", response.Remark);
     }
@@ -103,9 +94,8 @@ public sealed class ConsumerCallTests : BrokerTest
         Broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 1, 0);
         var response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToResetOffset,
-            new ResetOffsetRequestHeader("orders", Group, timestamp, force).ToExtFields()
-        );
-        Assert.Equal((0, null), (response.Code, response.Remark));
+            new ResetOffsetRequestHeader("orders", Group, timestamp, force)
+        ).SucceedsAsync();
         KeyValuePair<MessageQueue, long>[] expected = [new(new("orders", "broker-a", 0), first), new(new("orders", "broker-a", 1), second)];
         Assert.Equal(expected, QueueOffsetsBody.Decode(response.Body.Span).Offsets);
         await Eventually.TrueAsync("the consumer to be told", () => told is not null);
@@ -133,8 +123,7 @@ public sealed class ConsumerCallTests : BrokerTest
 
         async Task<(int, string?)> ResetAsync()
         {
-            var response = await Broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header.ToExtFields());
-            return (response.Code, response.Remark);
+            return await Broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header).OutcomeAsync();
         }
     }
 
@@ -156,20 +145,20 @@ public sealed class ConsumerCallTests : BrokerTest
         );
         var response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
-            new GetConsumerStatusRequestHeader("orders", Group, null).ToExtFields()
+            new GetConsumerStatusRequestHeader("orders", Group, null)
         );
         var (clientId, offsets) = Assert.Single(ConsumerStatusBody.Decode(response.Body.Span).Clients);
         Assert.Equal(("c1", place), (clientId, Assert.Single(offsets)));
         response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
-            new GetConsumerStatusRequestHeader("orders", Group, "c2").ToExtFields()
+            new GetConsumerStatusRequestHeader("orders", Group, "c2")
         );
         Assert.Empty(ConsumerStatusBody.Decode(response.Body.Span).Clients);
         response = await Broker.InvokeAsync(
             RequestCode.InvokeBrokerToGetConsumerStatus,
-            new GetConsumerStatusRequestHeader("orders", "absent", null).ToExtFields()
+            new GetConsumerStatusRequestHeader("orders", "absent", null)
         );
-        Assert.Equal((1, "No Any Consumer online in the consumer group: [absent]"), (response.Code, response.Remark));
+        Assert.Equal((1, "No Any Consumer online in the consumer group: [absent]"), response.Outcome());
     }
 
     /// <summary>As after a broker's restart: its clients pull at once, their heartbeats come up to 30 s later.</summary>

@@ -15,19 +15,13 @@ public sealed class ConsumptionTests : BrokerTest
         await Broker.HeartbeatAsync(Broker.Client, "c1", "online", Orders);
         Broker.Node.Tables.ConsumerOffsets.Commit("offline", "orders", 0, 1);
         Broker.Node.Tables.ConsumerOffsets.Commit("elsewhere", "others", 0, 1);
-        var response = await Broker.InvokeAsync(RequestCode.QueryTopicConsumeByWho, new TopicRequestHeader("orders").ToExtFields());
+        var response = await Broker.InvokeAsync(RequestCode.QueryTopicConsumeByWho, new TopicRequestHeader("orders"));
         Assert.Equal(["offline", "online"], GroupList.Decode(response.Body.Span).Groups);
-        response = await Broker.InvokeAsync(RequestCode.QueryTopicsByConsumer, new GroupRequestHeader("offline").ToExtFields());
+        response = await Broker.InvokeAsync(RequestCode.QueryTopicsByConsumer, new GroupRequestHeader("offline"));
         Assert.Equal(["orders"], TopicList.Decode(response.Body.Span).Topics);
-        response = await Broker.InvokeAsync(
-            RequestCode.QuerySubscriptionByConsumer,
-            new TopicGroupRequestHeader("orders", "online").ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.QuerySubscriptionByConsumer, new TopicGroupRequestHeader("orders", "online"));
         Assert.Equal("orders", SubscriptionOfGroup.Decode(response.Body.Span).Subscription!.Topic);
-        response = await Broker.InvokeAsync(
-            RequestCode.QuerySubscriptionByConsumer,
-            new TopicGroupRequestHeader("orders", "offline").ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.QuerySubscriptionByConsumer, new TopicGroupRequestHeader("orders", "offline"));
         Assert.Equal("""{"group":"offline","topic":"orders"}""", System.Text.Encoding.UTF8.GetString(response.Body.Span));
     }
 
@@ -43,18 +37,12 @@ public sealed class ConsumptionTests : BrokerTest
         }
 
         Broker.Node.Tables.ConsumerOffsets.Commit("consumers", "orders", 0, 1);
-        var response = await Broker.InvokeAsync(
-            RequestCode.QueryConsumeTimeSpan,
-            new TopicGroupRequestHeader("orders", "consumers").ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.QueryConsumeTimeSpan, new TopicGroupRequestHeader("orders", "consumers"));
         var spans = ConsumeTimeSpans.Decode(response.Body.Span).Spans;
         Assert.Equal(new QueueTimeSpan(new("orders", "broker-a", 0), start, start + 200, start, 200), spans[0]);
         Assert.Equal(new QueueTimeSpan(new("orders", "broker-a", 1), -1, -1, -1, 0), spans[1]);
-        response = await Broker.InvokeAsync(
-            RequestCode.QueryConsumeTimeSpan,
-            new TopicGroupRequestHeader("unknown", "consumers").ToExtFields()
-        );
-        Assert.Equal((ResponseCode.TopicNotExist, "topic[unknown] not exist"), (response.Code, response.Remark));
+        response = await Broker.InvokeAsync(RequestCode.QueryConsumeTimeSpan, new TopicGroupRequestHeader("unknown", "consumers"));
+        Assert.Equal((ResponseCode.TopicNotExist, "topic[unknown] not exist"), response.Outcome());
     }
 
     [Fact]
@@ -86,7 +74,7 @@ public sealed class ConsumptionTests : BrokerTest
         );
 
         async Task CloneAsync(CloneGroupOffsetRequestHeader header) =>
-            Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.CloneGroupOffset, header.ToExtFields())).Code);
+            Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.CloneGroupOffset, header)).Code);
     }
 
     [Fact]
@@ -103,7 +91,7 @@ public sealed class ConsumptionTests : BrokerTest
         Assert.Equal(3, offsets.GroupsOf("orders").Count);
 
         async Task<SortedDictionary<int, long>> AskAsync(QueryCorrectionOffsetRequestHeader header) =>
-            CorrectionOffsets.Decode((await Broker.InvokeAsync(RequestCode.QueryCorrectionOffset, header.ToExtFields())).Body.Span).Offsets;
+            CorrectionOffsets.Decode((await Broker.InvokeAsync(RequestCode.QueryCorrectionOffset, header)).Body.Span).Offsets;
     }
 
     [Fact]
@@ -112,18 +100,12 @@ public sealed class ConsumptionTests : BrokerTest
         await Broker.CreateTopicAsync("orders", queues: 1);
         for (var i = 0; i < 3; i++) await Broker.SentAsync("orders", $"m{i}");
         await Broker.CommittedAsync("consumers", "orders", 0, 1);
-        var response = await Broker.InvokeAsync(
-            RequestCode.GetBrokerConsumeStats,
-            new GetConsumeStatsInBrokerRequestHeader(false).ToExtFields()
-        );
+        var response = await Broker.InvokeAsync(RequestCode.GetBrokerConsumeStats, new GetConsumeStatsInBrokerRequestHeader(false));
         var list = ConsumeStatsList.Decode(response.Body.Span);
         Assert.Equal((Broker.Address, 2L), (list.BrokerAddr, list.TotalDiff));
         var stats = Assert.Single(list.Groups.Single(static g => g.Key == "consumers").Value);
         Assert.Equal((3L, 1L), (stats.Queues[0].Value.BrokerOffset, stats.Queues[0].Value.ConsumerOffset));
-        response = await Broker.InvokeAsync(
-            RequestCode.GetBrokerConsumeStats,
-            new GetConsumeStatsInBrokerRequestHeader(true).ToExtFields()
-        );
+        response = await Broker.InvokeAsync(RequestCode.GetBrokerConsumeStats, new GetConsumeStatsInBrokerRequestHeader(true));
         Assert.All(ConsumeStatsList.Decode(response.Body.Span).Groups, static group => Assert.Empty(group.Value));
     }
 

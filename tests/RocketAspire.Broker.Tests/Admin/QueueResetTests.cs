@@ -7,30 +7,27 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Admin;
 
 /// <summary>What <c>mqadmin resetOffsetByTime -q … -o …</c> of 5.x sends: one queue and its offset, beside a time of 0.</summary>
-public sealed class QueueResetTests
+public sealed class QueueResetTests : BrokerTest
 {
     private const string Group = "consumers";
 
     [Fact]
     public async Task A_reset_of_one_queue_leaves_the_others_where_they_are()
     {
-        await using var broker = await StartAsync();
         var told = new List<KeyValuePair<MessageQueue, long>>();
-        var client = broker.NewClient(Processor.Of(RequestCode.ResetConsumerClientOffset, request =>
+        var client = Broker.NewClient(Processor.Of(RequestCode.ResetConsumerClientOffset, request =>
         {
             lock (told) told.AddRange(QueueOffsetsBody.Decode(request.Body.Span).Offsets);
             return null;
         }));
-        await broker.HeartbeatAsync(client, "c1", Group, new SubscriptionData { Topic = "orders", SubVersion = 1 });
+        await Broker.HeartbeatAsync(client, "c1", Group, new SubscriptionData { Topic = "orders", SubVersion = 1 });
 
-        var response = await ResetAsync(broker, queueId: 1, offset: 2);
-
-        Assert.Equal((0, null), (response.Code, response.Remark));
+        var response = await ResetAsync(Broker, queueId: 1, offset: 2).SucceedsAsync();
         KeyValuePair<MessageQueue, long>[] expected = [new(new("orders", "broker-a", 1), 2)];
         Assert.Equal(expected, QueueOffsetsBody.Decode(response.Body.Span).Offsets);
         await Eventually.TrueAsync("the consumer to be told", () => Received().Length > 0);
         Assert.Equal(expected, Received());
-        Assert.Equal((3, 2), (Offset(broker, 0), Offset(broker, 1)));
+        Assert.Equal((3, 2), (Offset(Broker, 0), Offset(Broker, 1)));
 
         KeyValuePair<MessageQueue, long>[] Received()
         {
@@ -41,11 +38,9 @@ public sealed class QueueResetTests
     [Fact]
     public async Task A_reset_of_one_queue_needs_no_consumer_online()
     {
-        await using var broker = await StartAsync();
+        await ResetAsync(Broker, queueId: 1, offset: 0).SucceedsAsync();
 
-        Assert.Equal((0, null), Answer(await ResetAsync(broker, queueId: 1, offset: 0)));
-
-        Assert.Equal((3, 0), (Offset(broker, 0), Offset(broker, 1)));
+        Assert.Equal((3, 0), (Offset(Broker, 0), Offset(Broker, 1)));
     }
 
     [Theory]
@@ -53,15 +48,13 @@ public sealed class QueueResetTests
     [InlineData(2, 0, "topic orders has no queue 2")]
     public async Task A_reset_to_a_place_that_is_not_there_changes_nothing(int queueId, long offset, string remark)
     {
-        await using var broker = await StartAsync();
+        Assert.Equal((ResponseCode.SystemError, remark), await ResetAsync(Broker, queueId, offset).OutcomeAsync());
 
-        Assert.Equal((ResponseCode.SystemError, remark), Answer(await ResetAsync(broker, queueId, offset)));
-
-        Assert.Equal((3, 3), (Offset(broker, 0), Offset(broker, 1)));
+        Assert.Equal((3, 3), (Offset(Broker, 0), Offset(Broker, 1)));
     }
 
     /// <summary>Two queues of three messages, and a group that has them all.</summary>
-    private static async Task<TestBroker> StartAsync()
+    private protected override async Task<TestBroker> StartOwnAsync()
     {
         var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders", queues: 2);
@@ -88,8 +81,6 @@ public sealed class QueueResetTests
                 { "offset", offset },
             }
         );
-
-    private static (int, string?) Answer(RemotingCommand response) => (response.Code, response.Remark);
 
     private static long Offset(TestBroker broker, int queueId) => broker.Node.Tables.ConsumerOffsets.Query(Group, "orders", queueId);
 }

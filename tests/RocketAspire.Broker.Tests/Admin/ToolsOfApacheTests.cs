@@ -18,7 +18,7 @@ public sealed class ToolsOfApacheTests
         await using var slave = await ReleaseBroker.StartAsync(release, "brokerRole=SLAVE", "brokerId=1");
         slave.Node.Tables.Topics.GetOrCreate("%RETRY%parcels", 1, PermName.ReadWrite, 0);
 
-        var topic = await slave.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { { "topic", "%RETRY%parcels" } });
+        var topic = await slave.DeleteTopicAsync("%RETRY%parcels");
         var group = await slave.InvokeAsync(RequestCode.DeleteSubscriptiongroup, new() { { "groupName", "parcels" } });
 
         Assert.Equal((code, code), (topic.Code, group.Code));
@@ -69,7 +69,7 @@ public sealed class ToolsOfApacheTests
     private static async Task<(long Consumed, long Pulled)> ProgressAsync(TestBroker broker)
     {
         var header = new GetConsumeStatsRequestHeader("consumers", "orders");
-        var response = await broker.InvokeAsync(RequestCode.GetConsumeStats, header.ToExtFields());
+        var response = await broker.InvokeAsync(RequestCode.GetConsumeStats, header);
         var queues = FastJson.Parse(response.Body.Span)["offsetTable"].Properties;
         Assert.True(queues.MoveNext());
         return (queues.Current.Value["consumerOffset"].AsInt64(), queues.Current.Value["pullOffset"].AsInt64(-1));

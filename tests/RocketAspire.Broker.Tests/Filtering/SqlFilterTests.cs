@@ -86,7 +86,7 @@ public sealed class SqlFilterTests
             null,
             new CheckClientBody("c1", "consumers", Sql(expression)).Encode()
         );
-        Assert.Equal((code, remark), (check.Code, check.Remark));
+        Assert.Equal((code, remark), check.Outcome());
         var heartbeat = await broker.HeartbeatAsync(
             broker.Client,
             "c1",
@@ -94,7 +94,7 @@ public sealed class SqlFilterTests
             Sql(expression),
             new SubscriptionData { Topic = "plain", SubVersion = 1 }
         );
-        Assert.Equal((code, remark), (heartbeat.Code, heartbeat.Remark));
+        Assert.Equal((code, remark), heartbeat.Outcome());
 
         // The group's other topics are served.
         await broker.CreateTopicAsync("plain");
@@ -123,9 +123,9 @@ public sealed class SqlFilterTests
             null,
             new CheckClientBody("c1", "consumers", Sql("n = 1")).Encode()
         );
-        Assert.Equal((ResponseCode.SystemError, Remark), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, Remark), response.Outcome());
         response = await broker.PullAsync(Pull("n = 1"));
-        Assert.Equal((ResponseCode.SystemError, Remark), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, Remark), response.Outcome());
     }
 
     [Theory]

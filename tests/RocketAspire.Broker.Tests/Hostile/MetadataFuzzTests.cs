@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using RocketAspire.Broker.Raft.Metadata;
 using RocketAspire.Broker.Replication;
-using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Broker.Tests.Raft.Metadata;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
@@ -19,9 +19,6 @@ public sealed class MetadataFuzzTests
     [
         "{", "}", "[", "]", ",", ":", "\"", "\\", "\\u", "\\ud800", "null", "true", "\"\"", "{}", "[]", "@", "-", "\"a\":", "{\"a\":", "é",
     ];
-
-    private static readonly LiveOptions Configuration =
-        new(new BrokerOptions { BrokerName = "broker-a", Store = TestBroker.StoreIn("/store") });
 
     [Fact]
     public Task A_mutated_snapshot_with_a_right_checksum_is_read_or_refused()
@@ -55,7 +52,7 @@ public sealed class MetadataFuzzTests
         new Fuzz(500, Filled().All[index].ToJson()) { Error = typeof(FormatException), Words = Json, BytesPerByte = JsonBytesPerByte }
             .RunAsync(bytes =>
             {
-                var table = Empty().All[index];
+                var table = MetadataNode.NewTables().All[index];
                 table.ReplaceFromJson(bytes);
                 Assert.Null(Record.Exception(() => table.ReplaceFromJson(table.ToJson())));
             });
@@ -70,7 +67,7 @@ public sealed class MetadataFuzzTests
         return fuzz.RunAsync(static bytes =>
         {
             var delta = TableDeltaCodec.Decode(bytes);
-            if (Empty().All.FirstOrDefault(table => table.FileName == delta.Table) is not { } table) return;
+            if (MetadataNode.NewTables().All.FirstOrDefault(table => table.FileName == delta.Table) is not { } table) return;
             Assert.Null(Record.Exception(() =>
             {
                 table.Apply(delta);
@@ -79,14 +76,10 @@ public sealed class MetadataFuzzTests
         });
     }
 
-    private static ReplicatedTables Empty() =>
-        new(new(Configuration, TimeProvider.System), new(Configuration, TimeProvider.System), new(), new());
-
     private static ReplicatedTables Filled()
     {
         // The versions of the tables have the time in them, and a seed must give the same inputs in each run.
-        var time = new ManualTimeProvider();
-        var tables = new ReplicatedTables(new(Configuration, time), new(Configuration, time), new(), new());
+        var tables = MetadataNode.NewTables();
         foreach (var table in tables.All) table.Open();
         tables.Topics.Put(new TopicConfig { TopicName = "orders", Attributes = new(StringComparer.Ordinal) { ["message.type"] = "FIFO" } });
         tables.Groups.Find("billing");

@@ -78,7 +78,7 @@ public sealed class RetentionTests
                 + "INDEX:  0.91\\]$",
             problem
         );
-        Assert.Equal((ResponseCode.ServiceNotAvailable, "service not available now: " + problem), (refused.Code, refused.Remark));
+        Assert.Equal((ResponseCode.ServiceNotAvailable, "service not available now: " + problem), refused.Outcome());
         Assert.Equal(["before"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
 
         _used = 0.9;
@@ -114,8 +114,7 @@ public sealed class RetentionTests
     {
         await using var broker = await StartAsync();
         await FillAsync(broker, 40);
-        var rarely = await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "cleanResourceInterval=3600000\n"u8.ToArray());
-        Assert.Equal((0, null), (rarely.Code, rarely.Remark));
+        await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "cleanResourceInterval=3600000\n"u8.ToArray()).SucceedsAsync();
         _used = 0.87;
         Pass(TimeSpan.FromMinutes(59));
         Assert.Equal(0, broker.Node.Store.MinPhysicalOffset);
@@ -169,7 +168,7 @@ public sealed class RetentionTests
             _used = 0.87;
             await TickUntilAsync("all files but the last are gone", () => IsLastFile(broker));
             _used = 0.1;
-            await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new ExtFields { { "topic", "dropped" } });
+            await broker.DeleteTopicAsync("dropped");
 
             Assert.Equal(0, (await broker.InvokeAsync(RequestCode.CleanExpiredConsumequeue)).Code);
             Assert.False(Directory.Exists(folder["store/consumequeue/dropped"]));

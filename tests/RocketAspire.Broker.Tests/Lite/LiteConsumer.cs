@@ -12,7 +12,7 @@ internal sealed record LiteMessage(MessageRecord Record, PopReceipt Receipt, int
 {
     public string Text => TestBroker.Text(Record);
 
-    public string LiteTopic => MessageProperties.Get(Record.Properties.Span, MessageProperties.LiteTopic)!;
+    public string LiteTopic => Record.Property(MessageProperties.LiteTopic)!;
 }
 
 /// <summary>Speaks as a proxy of 5.5 does for one client that reads lite topics.</summary>
@@ -34,27 +34,14 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
         return broker;
     }
 
-    public static async Task CreateTopicAsync(TestBroker broker, string attributes = "+message.type=LITE")
-    {
-        var header = new CreateTopicRequestHeader
-        {
-            Topic = Topic,
-            ReadQueueNums = 4,
-            WriteQueueNums = 4,
-            Perm = PermName.ReadWrite,
-            Attributes = attributes,
-        };
-        var created = await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, header.ToExtFields());
-        Assert.Equal((ResponseCode.Success, null), (created.Code, created.Remark));
-    }
+    public static Task CreateTopicAsync(TestBroker broker, string attributes = "+message.type=LITE") =>
+        broker.CreateTopicAsync(Topic, attributes: attributes);
 
     public static async Task CreateGroupAsync(TestBroker broker, params (string Name, string Value)[] attributes)
     {
         var all = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["+" + GroupAttributes.LiteBindTopic] = Topic };
         foreach (var (name, value) in attributes) all["+" + name] = value;
-        var config = new SubscriptionGroupConfig { GroupName = Group, Attributes = all };
-        var created = await broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, config.Encode());
-        Assert.Equal((ResponseCode.Success, null), (created.Code, created.Remark));
+        await broker.PutGroupAsync(new() { GroupName = Group, Attributes = all }).SucceedsAsync();
     }
 
     public static Task SendAsync(TestBroker broker, string liteTopic, params string[] texts) => SendToAsync(broker, liteTopic, 0, texts);
@@ -75,11 +62,7 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
         new LiteSubscriptionsBody([new(action, clientId, group, Topic, liteTopics, start)]).Encode(),
         Client);
 
-    public async Task SubscribeAsync(params string[] liteTopics)
-    {
-        var told = await TellAsync(LiteAction.PartialAdd, null, liteTopics);
-        Assert.Equal((ResponseCode.Success, null), (told.Code, told.Remark));
-    }
+    public Task SubscribeAsync(params string[] liteTopics) => TellAsync(LiteAction.PartialAdd, null, liteTopics).SucceedsAsync();
 
     public Task<RemotingCommand> PopAsync(int max = 32, long pollMs = 0, long invisibleMs = 60_000) => broker.InvokeAsync(
         RequestCode.PopLiteMessage,
@@ -101,7 +84,7 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
     public async Task<List<LiteMessage>> PoppedAsync(int max = 32, long invisibleMs = 60_000)
     {
         var response = await PopAsync(max, pollMs: 10_000, invisibleMs);
-        Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.Success, "FOUND"), response.Outcome());
         return Read(response);
     }
 
@@ -109,7 +92,7 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
 
     public async Task AckedAsync(LiteMessage message)
     {
-        var response = await broker.InvokeAsync(
+        await broker.InvokeAsync(
             RequestCode.AckMessage,
             new AckMessageRequestHeader
             {
@@ -119,13 +102,12 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
                 Offset = message.Receipt.QueueOffset,
                 LiteTopic = message.LiteTopic,
             }.ToExtFields()
-        );
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        ).SucceedsAsync();
     }
 
     public async Task ChangedAsync(LiteMessage message, long invisibleMs, bool suspend)
     {
-        var response = await broker.InvokeAsync(
+        await broker.InvokeAsync(
             RequestCode.ChangeMessageInvisibletime,
             new ChangeInvisibleTimeRequestHeader
             {
@@ -137,19 +119,18 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
                 LiteTopic = message.LiteTopic,
                 Suspend = suspend,
             }.ToExtFields()
-        );
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        ).SucceedsAsync();
     }
 
     private static List<LiteMessage> Read(RemotingCommand response)
     {
-        Assert.True(RequestHeader.TryRead<PopLiteMessageResponseHeader>(response.ExtFields, out var header, out var problem), problem);
+        var header = response.Header<PopLiteMessageResponseHeader>();
         var tries = header.OrderCountInfo!.Split(';');
         return
         [
             .. MessageRecordCodec.DecodeAll(response.Body).Select(record =>
             {
-                var place = MessageProperties.Get(record.Properties.Span, MessageProperties.InnerMultiQueueOffset)!;
+                var place = record.Property(MessageProperties.InnerMultiQueueOffset)!;
                 var offset = long.Parse(place, CultureInfo.InvariantCulture);
                 var entry = Array.Find(tries, one => one.StartsWith($"0 qo0%{place} ", StringComparison.Ordinal));
                 return new LiteMessage(

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
@@ -42,7 +41,7 @@ public sealed class LiteExpiryTests : TemporaryFolderCase
         await using (var broker = await LiteClock.StartAsync(_time, Folder)) await ReadOneAsync(broker, "anna");
 
         await using var again = await LiteClock.StartAsync(_time, Folder);
-        var deleted = await again.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = Topic });
+        var deleted = await again.DeleteTopicAsync(Topic);
         Assert.Equal(ResponseCode.Success, deleted.Code);
         await again.AdvanceAsync(ms: 30_000);
         Assert.Equal(-1, again.ProgressIn("anna"));

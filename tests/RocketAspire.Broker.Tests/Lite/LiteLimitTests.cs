@@ -6,33 +6,31 @@ using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Lite;
 
-public sealed class LiteLimitTests
+public sealed class LiteLimitTests : TemporaryFolderCase
 {
     private readonly ManualTimeProvider _time = new();
 
     [Fact]
     public async Task The_limit_of_lite_topics_holds_without_a_consumer_and_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await LiteClock.StartAsync(_time, folder, maxLiteTopics: 3))
+        await using (var broker = await LiteClock.StartAsync(_time, Folder, maxLiteTopics: 3))
         {
             var codes = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => CodeAsync(broker, $"room{i}")));
             Assert.Equal(3, codes.Count(static code => code == ResponseCode.Success));
             Assert.Equal(17, codes.Count(static code => code == ResponseCode.LmqQuotaExceeded));
         }
 
-        await using var again = await LiteClock.StartAsync(_time, folder, maxLiteTopics: 3);
+        await using var again = await LiteClock.StartAsync(_time, Folder, maxLiteTopics: 3);
         Assert.Equal(ResponseCode.LmqQuotaExceeded, await CodeAsync(again, "another"));
     }
 
     [Fact]
     public async Task A_large_topic_gets_its_limit_back_soon_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await LiteClock.StartAsync(_time, folder, maxLiteTopics: 1))
+        await using (var broker = await LiteClock.StartAsync(_time, Folder, maxLiteTopics: 1))
             Assert.Equal(ResponseCode.Success, await BatchCodeAsync(broker, [.. Enumerable.Repeat("anna", 300)]));
 
-        await using var again = await LiteClock.StartAsync(_time, folder, maxLiteTopics: 1);
+        await using var again = await LiteClock.StartAsync(_time, Folder, maxLiteTopics: 1);
 
         Assert.Equal(ResponseCode.Success, await CodeAsync(again, "anna"));
         var room = 0;

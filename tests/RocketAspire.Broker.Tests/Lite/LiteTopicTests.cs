@@ -226,8 +226,7 @@ public sealed class LiteTopicTests
 
         async Task<FastJsonElement> AskAsync(int code, params (string, string)[] fields)
         {
-            var response = await broker.InvokeAsync(code, Fields(fields));
-            Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+            var response = await broker.InvokeAsync(code, Fields(fields)).SucceedsAsync();
             return FastJson.Parse(response.Body.Span);
         }
 

@@ -64,7 +64,7 @@ public sealed class AssignmentTests
                 null,
                 (mode with { Topic = "%RETRY%poppers" }).Encode()
             );
-            Assert.Equal((ResponseCode.NoPermission, "retry topic is not allowed to set mode"), (retry.Code, retry.Remark));
+            Assert.Equal((ResponseCode.NoPermission, "retry topic is not allowed to set mode"), retry.Outcome());
         }
 
         await using var again = await PopTests.StartAsync(folder: folder);

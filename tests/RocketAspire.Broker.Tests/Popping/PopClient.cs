@@ -50,7 +50,7 @@ internal static class PopClient
     public static Task<RemotingCommand> PopAsync(this TestBroker broker, PopMessageRequestHeader header, RemotingClient? client = null)
     {
         if (header.BornTime == 0) header = header with { BornTime = broker.NowMs };
-        return broker.InvokeAsync(RequestCode.PopMessage, header.ToExtFields(), null, client);
+        return broker.InvokeAsync(RequestCode.PopMessage, header, client);
     }
 
     /// <summary>Brings back the messages that are invisible for <see cref="Brief"/> or less.</summary>
@@ -59,7 +59,7 @@ internal static class PopClient
     public static async Task<List<Popped>> PoppedAsync(this TestBroker broker, PopMessageRequestHeader header)
     {
         var response = await broker.PopAsync(header);
-        Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.Success, "FOUND"), response.Outcome());
         return Read(response);
     }
 
@@ -78,7 +78,7 @@ internal static class PopClient
 
     public static List<Popped> Read(RemotingCommand response)
     {
-        Assert.True(RequestHeader.TryRead<PopMessageResponseHeader>(response.ExtFields, out var header, out var problem), problem);
+        var header = response.Header<PopMessageResponseHeader>();
         var starts = header
             .StartOffsetInfo!.Split(';')
             .Select(static part => part.Split(' '))
@@ -91,7 +91,7 @@ internal static class PopClient
             .DecodeAll(response.Body)
             .ConvertAll(record =>
             {
-                if (PopReceipt.Parse(MessageProperties.Get(record.Properties.Span, MessageProperties.PopCheckPoint)) is { } receipt)
+                if (PopReceipt.Parse(record.Property(MessageProperties.PopCheckPoint)) is { } receipt)
                     return new Popped(record, receipt);
                 var key = (
                     PopInfo.RetryMark(record.Topic).ToString(CultureInfo.InvariantCulture),
@@ -114,43 +114,38 @@ internal static class PopClient
             });
     }
 
-    public static Task<RemotingCommand> AckAsync(this TestBroker broker, Popped message, string group = Group) => broker.InvokeAsync(
-        RequestCode.AckMessage,
-        new AckMessageRequestHeader
+    public static AckMessageRequestHeader AckHeader(Popped message, string group = Group) => new()
+    {
+        ConsumerGroup = group,
+        Topic = RealTopic(message, group),
+        QueueId = message.Receipt.QueueId,
+        ExtraInfo = message.Receipt.ToString(),
+        Offset = message.Receipt.QueueOffset,
+    };
+
+    public static Task<RemotingCommand> AckAsync(this TestBroker broker, Popped message, string group = Group) =>
+        broker.InvokeAsync(RequestCode.AckMessage, AckHeader(message, group));
+
+    public static Task<RemotingCommand> ChangeAsync(this TestBroker broker, Popped message, long invisibleMs, bool suspend = false) =>
+        broker.InvokeAsync(RequestCode.ChangeMessageInvisibletime, new ChangeInvisibleTimeRequestHeader
         {
-            ConsumerGroup = group,
-            Topic = RealTopic(message, group),
+            ConsumerGroup = Group,
+            Topic = RealTopic(message, Group),
             QueueId = message.Receipt.QueueId,
             ExtraInfo = message.Receipt.ToString(),
             Offset = message.Receipt.QueueOffset,
-        }.ToExtFields());
+            InvisibleTime = invisibleMs,
+            Suspend = suspend,
+        });
 
-    public static async Task AckedAsync(this TestBroker broker, Popped message, string group = Group)
-    {
-        var response = await broker.AckAsync(message, group);
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-    }
+    public static Task AckedAsync(this TestBroker broker, Popped message, string group = Group) =>
+        broker.AckAsync(message, group).SucceedsAsync();
 
     /// <summary>Gives the message with its new receipt.</summary>
     public static async Task<Popped> ChangedAsync(this TestBroker broker, Popped message, long invisibleMs, bool suspend = false)
     {
-        var response = await broker.InvokeAsync(
-            RequestCode.ChangeMessageInvisibletime,
-            new ChangeInvisibleTimeRequestHeader
-            {
-                ConsumerGroup = Group,
-                Topic = RealTopic(message, Group),
-                QueueId = message.Receipt.QueueId,
-                ExtraInfo = message.Receipt.ToString(),
-                Offset = message.Receipt.QueueOffset,
-                InvisibleTime = invisibleMs,
-                Suspend = suspend,
-            }.ToExtFields());
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-        Assert.True(
-            RequestHeader.TryRead<ChangeInvisibleTimeResponseHeader>(response.ExtFields, out var changed, out var problem),
-            problem
-        );
+        var response = await broker.ChangeAsync(message, invisibleMs, suspend).SucceedsAsync();
+        var changed = response.Header<ChangeInvisibleTimeResponseHeader>();
         var start = message.Receipt.IsOrder ? message.Receipt.StartOffset : message.Receipt.QueueOffset;
         return message with
         {

@@ -6,7 +6,7 @@ using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
 
-public sealed class PopOrderResetTests
+public sealed class PopOrderResetTests : BrokerTest
 {
     private static readonly PopMessageRequestHeader Ordered = PopHeader("orders", queueId: 0, max: 2) with { Order = true };
 
@@ -17,48 +17,45 @@ public sealed class PopOrderResetTests
     [InlineData(5, "m5")]
     public async Task After_a_reset_an_ordered_queue_continues_there_whatever_a_consumer_holds(long offset, string next)
     {
-        await using var broker = await StartAsync();
-        foreach (var message in await broker.PoppedAsync(Ordered, 2)) await broker.AckedAsync(message);
-        var held = await broker.PoppedAsync(Ordered);
+        foreach (var message in await Broker.PoppedAsync(Ordered, 2)) await Broker.AckedAsync(message);
+        var held = await Broker.PoppedAsync(Ordered);
         Assert.Equal(["m2", "m3"], held.Select(static message => message.Text));
 
-        await broker.CommittedAsync(Group, "orders", 0, offset);
-        await broker.AdvanceAsync(ms: 1);
+        await Broker.CommittedAsync(Group, "orders", 0, offset);
+        await Broker.AdvanceAsync(ms: 1);
 
-        Assert.Equal(next, (await broker.PoppedAsync(Ordered))[0].Text);
-        foreach (var message in held) await broker.AckedAsync(message);
-        Assert.Equal(offset, broker.OffsetOf("orders"));
-        Assert.Equal(ResponseCode.PollingTimeout, (await broker.PopAsync(Ordered)).Code);
+        Assert.Equal(next, (await Broker.PoppedAsync(Ordered))[0].Text);
+        foreach (var message in held) await Broker.AckedAsync(message);
+        Assert.Equal(offset, Broker.OffsetOf("orders"));
+        Assert.Equal(ResponseCode.PollingTimeout, (await Broker.PopAsync(Ordered)).Code);
     }
 
     [Fact]
     public async Task Acknowledgements_from_before_a_reset_do_not_undo_it()
     {
-        await using var broker = await StartAsync();
-        var held = await broker.PoppedAsync(Ordered, 2);
+        var held = await Broker.PoppedAsync(Ordered, 2);
 
-        await broker.CommittedAsync(Group, "orders", 0, 0);
-        foreach (var message in held) await broker.AckedAsync(message);
+        await Broker.CommittedAsync(Group, "orders", 0, 0);
+        foreach (var message in held) await Broker.AckedAsync(message);
 
-        Assert.Equal("m0", (await broker.PoppedAsync(Ordered))[0].Text);
+        Assert.Equal("m0", (await Broker.PoppedAsync(Ordered))[0].Text);
     }
 
     [Fact]
     public async Task A_reset_wakes_a_consumer_that_waits_for_the_queue()
     {
-        await using var broker = await StartAsync();
-        await broker.PoppedAsync(Ordered, 2);
-        var waiting = broker.PoppedAsync(Ordered with { PollTime = 60_000 });
+        await Broker.PoppedAsync(Ordered, 2);
+        var waiting = Broker.PoppedAsync(Ordered with { PollTime = 60_000 });
         var question = new PollingInfoRequestHeader(Group, "orders", 0).ToExtFields();
         await Eventually.TrueAsync("the pop to wait", async () =>
-            (await broker.InvokeAsync(RequestCode.PollingInfo, question)).ExtFields["pollingNum"] == "1");
+            (await Broker.InvokeAsync(RequestCode.PollingInfo, question)).ExtFields["pollingNum"] == "1");
 
-        await broker.CommittedAsync(Group, "orders", 0, 5);
+        await Broker.CommittedAsync(Group, "orders", 0, 5);
 
         Assert.Equal("m5", Assert.Single(await waiting).Text);
     }
 
-    private static async Task<TestBroker> StartAsync()
+    private protected override async Task<TestBroker> StartOwnAsync()
     {
         var broker = await TestBroker.StartAsync();
         await broker.CreateGroupAsync();

@@ -1,11 +1,10 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
 
-public sealed class PopOrderTests
+public sealed class PopOrderTests : TemporaryFolderCase
 {
     [Fact]
     public async Task The_next_messages_of_a_queue_wait_for_those_in_hand()
@@ -91,16 +90,15 @@ public sealed class PopOrderTests
     [Fact]
     public async Task Messages_in_hand_survive_a_restart()
     {
-        using var folder = new TemporaryFolder();
         List<Popped> first;
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 3);
             first = await broker.PoppedAsync(Ordered(max: 2));
             await broker.AckedAsync(first[0]);
         }
 
-        await using var again = await PopTests.StartAsync(folder: folder);
+        await using var again = await PopTests.StartAsync(folder: Folder);
         Assert.Equal(ResponseCode.PollingTimeout, (await again.PopAsync(Ordered())).Code);
         await again.AckedAsync(first[1]);
         Assert.Equal("m2", Assert.Single(await again.PoppedAsync(Ordered())).Text);
@@ -110,16 +108,15 @@ public sealed class PopOrderTests
     public async Task A_broker_that_did_not_hand_messages_out_skips_none_when_a_later_one_is_acknowledged()
     {
         // As after a failover: which messages are in hand isn't replicated.
-        using var folder = new TemporaryFolder();
         List<Popped> first;
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 4);
             first = await broker.PoppedAsync(Ordered(max: 3));
         }
 
-        foreach (var file in Directory.GetFiles(folder["store/config"], "consumerOrderInfo.json*")) File.Delete(file);
-        await using var another = await PopTests.StartAsync(folder: folder);
+        foreach (var file in Directory.GetFiles(Folder["store/config"], "consumerOrderInfo.json*")) File.Delete(file);
+        await using var another = await PopTests.StartAsync(folder: Folder);
         await another.AckedAsync(first[1]);
         Assert.Equal(0, another.OffsetOf("orders"));
         await another.AckedAsync(first[0]);
@@ -130,8 +127,7 @@ public sealed class PopOrderTests
     [Fact]
     public async Task What_is_in_hand_of_a_topic_that_is_gone_is_forgotten()
     {
-        using var folder = new TemporaryFolder();
-        await using var broker = await PopTests.StartAsync(folder: folder, options: static o =>
+        await using var broker = await PopTests.StartAsync(folder: Folder, options: static o =>
             o with
             {
                 FlushConsumerOffsetInterval = TimeSpan.FromMilliseconds(50),
@@ -139,11 +135,11 @@ public sealed class PopOrderTests
         );
         await PopTests.FillAsync(broker, 2);
         await broker.PoppedAsync(Ordered());
-        var path = folder["store/config/consumerOrderInfo.json"];
+        var path = Folder["store/config/consumerOrderInfo.json"];
         string Written() => File.Exists(path) ? LiveFile.Text(path) : "";
         await Eventually.TrueAsync("the queue in hand is written", () => Written().Contains("orders@", StringComparison.Ordinal));
 
-        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new ExtFields { { "topic", "orders" } })).Code);
+        Assert.Equal(0, (await broker.DeleteTopicAsync("orders")).Code);
         await Eventually.TrueAsync("it is written no more", () =>
             Written() is { Length: > 0 } text && !text.Contains("orders@", StringComparison.Ordinal)
         );

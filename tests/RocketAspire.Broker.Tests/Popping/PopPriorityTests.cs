@@ -1,9 +1,6 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
@@ -92,18 +89,7 @@ public sealed class PopPriorityTests
     {
         var broker = await TestBroker.StartAsync(options => options with { Pop = change?.Invoke(options.Pop) ?? options.Pop });
         await broker.CreateGroupAsync();
-        var created = await broker.InvokeAsync(
-            RequestCode.UpdateAndCreateTopic,
-            new CreateTopicRequestHeader
-            {
-                Topic = Topic,
-                ReadQueueNums = Queues,
-                WriteQueueNums = Queues,
-                Perm = PermName.ReadWrite,
-                Attributes = "+message.type=PRIORITY",
-            }.ToExtFields()
-        );
-        Assert.Equal((ResponseCode.Success, null), (created.Code, created.Remark));
+        await broker.CreateTopicAsync(Topic, Queues, attributes: "+message.type=PRIORITY");
         return broker;
     }
 

@@ -74,7 +74,7 @@ public sealed class PopResetTests
             await FillAsync(broker, 3);
             await broker.PoppedAsync(PopHeader("orders"), 3);
             var reset = new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 1);
-            Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, reset.ToExtFields())).Code);
+            Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, reset)).Code);
         }
 
         await using var again = await StartAsync(folder: folder);

@@ -9,21 +9,20 @@ using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
 
-public sealed class PopRestartTests
+public sealed class PopRestartTests : TemporaryFolderCase
 {
     [Fact]
     public async Task Invisible_messages_stay_invisible_over_a_restart_and_receipts_stay_good()
     {
-        using var folder = new TemporaryFolder();
         List<Popped> popped;
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 6);
             popped = await broker.PoppedAsync(PopHeader("orders", max: 4, invisibleMs: Brief));
             await broker.AckedAsync(popped[1]);
         }
 
-        await using var again = await PopTests.StartAsync(folder: folder);
+        await using var again = await PopTests.StartAsync(folder: Folder);
         Assert.Equal(["m4", "m5"], (await again.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
         await again.AckedAsync(popped[0]);
         await again.AckedAsync(popped[2]);
@@ -36,8 +35,7 @@ public sealed class PopRestartTests
     [Fact]
     public async Task What_was_done_behind_a_message_that_takes_long_does_not_come_again_after_a_restart()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 6);
             var slow = Assert.Single(await broker.PoppedAsync(PopHeader("orders", max: 1)));
@@ -45,7 +43,7 @@ public sealed class PopRestartTests
             await broker.ChangedAsync(slow, 60_000);
         }
 
-        await using var again = await PopTests.StartAsync(folder: folder);
+        await using var again = await PopTests.StartAsync(folder: Folder);
         Assert.Equal(["m5"], (await again.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
         Assert.Equal(0, again.OffsetOf("orders"));
     }
@@ -53,29 +51,27 @@ public sealed class PopRestartTests
     [Fact]
     public async Task Time_that_passes_while_the_broker_is_down_counts()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 2);
             await broker.PoppedAsync(PopHeader("orders", invisibleMs: Brief), 2);
         }
 
         MessageClock.OfTest.Advance(Brief + GraceMs);
-        await using var again = await PopTests.StartAsync(folder: folder);
+        await using var again = await PopTests.StartAsync(folder: Folder);
         Assert.Equal(["m0", "m1"], (await again.PoppedAsync(PopHeader("orders"), 2)).Select(static m => m.Text));
     }
 
     [Fact]
     public async Task What_is_done_is_not_read_again_at_the_next_start()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await PopTests.StartAsync(folder: folder))
+        await using (var broker = await PopTests.StartAsync(folder: Folder))
         {
             await PopTests.FillAsync(broker, 10);
             foreach (var message in await broker.PoppedAsync(PopHeader("orders"), 10)) await broker.AckedAsync(message);
         }
 
-        await using var again = await PopTests.StartAsync(folder: folder);
+        await using var again = await PopTests.StartAsync(folder: Folder);
         Assert.Equal(10, again.OffsetOf("orders"));
         var revive = PopTopics.ReviveLog("DefaultCluster");
         var (topic, queue) = Assert.Single(again.Store.Queues, q => q.Topic == revive);
@@ -130,11 +126,10 @@ public sealed class PopRestartTests
     public async Task A_group_does_not_pass_over_messages_whose_check_point_is_lost_with_the_logs_end()
     {
         var device = new PowerLossDevice(5);
-        using var folder = new TemporaryFolder();
-        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-1")) await PopTests.FillAsync(broker, 5);
+        await using (var broker = await StartAsync(device, Folder, FlushMode.Async, "boot-1")) await PopTests.FillAsync(broker, 5);
         // The timers stand still, because each save of the offsets syncs the log.
         var timers = new ManualTimeProvider(MessageClock.OfTest.GetUtcNow());
-        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-2", flushIntervalMs: 3_600_000, timers))
+        await using (var broker = await StartAsync(device, Folder, FlushMode.Async, "boot-2", flushIntervalMs: 3_600_000, timers))
         {
             await broker.CreateGroupAsync("others");
             foreach (var message in await broker.PoppedAsync(PopHeader("orders", group: "others")))
@@ -142,7 +137,7 @@ public sealed class PopRestartTests
             await broker.AdvanceAsync(ms: 0);
             await broker.AdvanceAsync(ms: 20);
             await Eventually.TrueAsync("the offsets are written", () =>
-                Encoding.UTF8.GetString(device.PowerCycle().Content(folder["store/config/consumerOffset.json"]) ?? []) is var json
+                Encoding.UTF8.GetString(device.PowerCycle().Content(Folder["store/config/consumerOffset.json"]) ?? []) is var json
                 && System.Text.RegularExpressions.Regex.IsMatch(json, @"orders@others"":\{""?0""?:5\}")
             );
             await broker.PoppedAsync(PopHeader("orders"));
@@ -151,7 +146,7 @@ public sealed class PopRestartTests
             device.PowerOff();
         }
 
-        await using var again = await StartAsync(device.PowerCycle(), folder, FlushMode.Async, "boot-3");
+        await using var again = await StartAsync(device.PowerCycle(), Folder, FlushMode.Async, "boot-3");
         Assert.Equal(5, again.OffsetOf("orders", group: "others"));
         Assert.Equal(5, (await again.PoppedAsync(PopHeader("orders"))).Count);
         Assert.Equal(ResponseCode.PollingTimeout, (await again.PopAsync(PopHeader("orders", group: "others"))).Code);

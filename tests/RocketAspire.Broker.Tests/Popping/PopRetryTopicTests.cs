@@ -45,7 +45,7 @@ public sealed class PopRetryTopicTests : BrokerTest
         await FailAsync(Broker, "billing", "eu_Invoices", Shared);
         await GetsNothingAsync(Broker, "billing_eu", "Invoices");
 
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("Invoices")).Code);
 
         await GetsOnlyAsync(Broker, "billing", "eu_Invoices");
     }
@@ -56,7 +56,7 @@ public sealed class PopRetryTopicTests : BrokerTest
         await FailAsync(Broker, "billing", "eu_Invoices", Shared);
         Broker.Node.Tables.ConsumerOffsets.RemoveTopic(Shared);
 
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("Invoices")).Code);
 
         Assert.Equal(1, Broker.Store.QueueBounds(Shared, 0).Max);
     }
@@ -71,10 +71,10 @@ public sealed class PopRetryTopicTests : BrokerTest
         await FailAsync(Broker, group, "Invoices", PopTopics.StoredRetry("Invoices", group, v2: false));
         Assert.Empty(Broker.Node.Pending.Invisible);
         var withOffsets = new DeleteSubscriptionGroupRequestHeader(group, true);
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets.ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets)).Code);
         if (isBack) await Broker.CreateGroupAsync(group);
 
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("Invoices")).Code);
 
         await Broker.CreateTopicAsync("Invoices");
         await GetsNothingAsync(Broker, group, "Invoices");
@@ -107,7 +107,7 @@ public sealed class PopRetryTopicTests : BrokerTest
         }
 
         Assert.Empty(Broker.Node.Pending.Invisible);
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("Invoices")).Code);
         Assert.DoesNotContain(Broker.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
     }
 
@@ -138,6 +138,6 @@ public sealed class PopRetryTopicTests : BrokerTest
     private static async Task GetsNothingAsync(TestBroker broker, string group, string topic)
     {
         var response = await broker.PopAsync(PopHeader(topic, group: group));
-        Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), response.Outcome());
     }
 }

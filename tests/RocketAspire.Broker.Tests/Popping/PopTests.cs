@@ -1,7 +1,6 @@
 using RocketAspire.Broker.Settings;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -17,7 +16,7 @@ public sealed class PopTests : BrokerTest
         for (var i = 0; i < 5; i++) await Broker.SentAsync("orders", $"m{i}", queueId: 1);
 
         var response = await Broker.PopAsync(PopHeader("orders", max: 3));
-        Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.Success, "FOUND"), response.Outcome());
         Assert.Equal(
             ("0 1 0", "0 1 0,1,2", "60000", "2"),
             (
@@ -227,15 +226,7 @@ public sealed class PopTests : BrokerTest
         {
             await FillAsync(broker, 5);
             await broker.PoppedAsync(PopHeader("orders", invisibleMs: 5_000), 5);
-            Assert.Equal(
-                0,
-                (
-                    await broker.InvokeAsync(
-                        RequestCode.UpdateConsumerOffset,
-                        new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 2).ToExtFields()
-                    )
-                ).Code
-            );
+            Assert.Equal(0, (await broker.CommitAsync(Group, "orders", 0, 2)).Code);
             Assert.Equal(["m2"], (await broker.PoppedAsync(PopHeader("orders", max: 1))).Select(static m => m.Text));
         }
 
@@ -261,7 +252,7 @@ public sealed class PopTests : BrokerTest
     {
         await FillAsync(Broker, 5);
         await Broker.PoppedAsync(PopHeader("orders", max: 3, invisibleMs: 500));
-        Assert.Equal(0, (await Broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
+        Assert.Equal(0, (await Broker.DeleteTopicAsync("orders")).Code);
         await Broker.CreateTopicAsync("orders");
         await Broker.SentAsync("orders", "new");
         Assert.Equal(["new"], (await Broker.PoppedAsync(PopHeader("orders"), 1)).Select(static m => m.Text));

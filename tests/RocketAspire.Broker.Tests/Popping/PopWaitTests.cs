@@ -28,10 +28,10 @@ public sealed class PopWaitTests : BrokerTest
         var waiting = await WaitingAsync(Broker, PopHeader("orders", pollMs: 200));
         await Broker.AdvanceAsync(ms: 200);
         var response = await waiting;
-        Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), response.Outcome());
         Assert.Equal("60000", response.ExtFields["invisibleTime"]);
         var late = await Broker.PopAsync(PopHeader("orders", pollMs: 1000) with { BornTime = Broker.NowMs - 2000 });
-        Assert.Equal((ResponseCode.PollingTimeout, "the broker[127.0.0.1] pop message is timeout too much"), (late.Code, late.Remark));
+        Assert.Equal((ResponseCode.PollingTimeout, "the broker[127.0.0.1] pop message is timeout too much"), late.Outcome());
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class PopWaitTests : BrokerTest
     }
 
     private static Task<RemotingCommand> PeekAsync(TestBroker broker) =>
-        broker.InvokeAsync(RequestCode.PeekMessage, new PeekMessageRequestHeader(Group, "orders", -1, 2).ToExtFields());
+        broker.InvokeAsync(RequestCode.PeekMessage, new PeekMessageRequestHeader(Group, "orders", -1, 2));
 
     private static Task<RemotingCommand> NotifyAsync(TestBroker broker, long pollMs, string? tags = null) =>
         broker.InvokeAsync(
@@ -145,9 +145,7 @@ public sealed class PopWaitTests : BrokerTest
     }
 
     private static async Task<string?> PollingAsync(TestBroker broker, int queueId) =>
-        (await broker.InvokeAsync(RequestCode.PollingInfo, new PollingInfoRequestHeader(Group, "orders", queueId).ToExtFields())).ExtFields[
-            "pollingNum"
-        ];
+        (await broker.InvokeAsync(RequestCode.PollingInfo, new PollingInfoRequestHeader(Group, "orders", queueId))).ExtFields["pollingNum"];
 
     private protected override Task<TestBroker> StartOwnAsync() => PopTests.StartAsync();
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
@@ -59,18 +58,12 @@ public sealed class PopsOfApacheTests
         Assert.True(broker.Node.Store.Append(Timed(PopCheckPointBody.Tag, checkPoint.Encode(), reviveTime - 1000)).IsOk);
         Assert.True(broker.Node.Store.Append(Timed(PopAckBody.Tag, ack.Encode(), reviveTime)).IsOk);
 
-        MessageRecord Timed(string tag, byte[] body, long deliverMs) => new()
-        {
-            Topic = TopicNames.Timer,
-            BornHost = new IPEndPoint(IPAddress.Loopback, 1),
-            StoreHost = new IPEndPoint(IPAddress.Loopback, 1),
-            Body = body,
-            Properties = MessageProperties.Encode([
+        MessageRecord Timed(string tag, byte[] body, long deliverMs) =>
+            TestBroker.Message(TopicNames.Timer, body, MessageProperties.Encode([
                 new("TAGS", tag),
                 new("TIMER_OUT_MS", $"{TimerProperties.OutMs(deliverMs)}"),
                 new("REAL_TOPIC", PopTopics.ReviveLog(broker.Node.Address.ClusterName)),
                 new("REAL_QID", "5"),
-            ]),
-        };
+            ]));
     }
 }

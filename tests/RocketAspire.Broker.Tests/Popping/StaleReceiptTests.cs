@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -9,7 +8,7 @@ using static RocketAspire.Broker.Tests.Popping.PopTests;
 namespace RocketAspire.Broker.Tests.Popping;
 
 /// <summary>A consumer still holds a message while an operator resets or deletes its group, or deletes its topic.</summary>
-public sealed class StaleReceiptTests
+public sealed class StaleReceiptTests : TemporaryFolderCase
 {
     [Theory]
     [InlineData(RequestCode.UpdateConsumerOffset)]
@@ -17,8 +16,7 @@ public sealed class StaleReceiptTests
     [InlineData(RequestCode.DeleteSubscriptiongroup)]
     public async Task A_renewal_with_an_old_receipt_makes_no_restart_skip_the_backlog(int operation)
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await StartAsync(folder: folder))
+        await using (var broker = await StartAsync(folder: Folder))
         {
             await FillAsync(broker, 3);
             var held = (await broker.PoppedAsync(PopHeader("orders"), 3))[^1];
@@ -26,7 +24,7 @@ public sealed class StaleReceiptTests
             await broker.ChangedAsync(held, 60_000);
         }
 
-        await using var again = await StartAsync(folder: folder);
+        await using var again = await StartAsync(folder: Folder);
         Assert.Equal(["m0", "m1", "m2"], (await again.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
     }
 
@@ -36,22 +34,10 @@ public sealed class StaleReceiptTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 1);
         var held = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
-        await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields());
+        await broker.DeleteTopicAsync("orders");
         await broker.CreateTopicAsync("orders");
 
-        var renewal = new ChangeInvisibleTimeRequestHeader
-        {
-            ConsumerGroup = Group,
-            Topic = "orders",
-            QueueId = held.Record.QueueId,
-            Offset = held.Record.QueueOffset,
-            ExtraInfo = held.Receipt.ToString(),
-            InvisibleTime = 60_000,
-        };
-
-        var response = await broker.InvokeAsync(RequestCode.ChangeMessageInvisibletime, renewal.ToExtFields());
-
-        Assert.Equal(ResponseCode.NoMessage, response.Code);
+        Assert.Equal(ResponseCode.NoMessage, (await broker.ChangeAsync(held, 60_000)).Code);
     }
 
     [Theory]
@@ -75,15 +61,14 @@ public sealed class StaleReceiptTests
     [Fact]
     public async Task A_reset_before_the_first_pop_after_a_start_counts()
     {
-        using var folder = new TemporaryFolder();
-        await using (var broker = await StartAsync(folder: folder))
+        await using (var broker = await StartAsync(folder: Folder))
         {
             await FillAsync(broker, 3);
             await broker.PoppedAsync(PopHeader("orders"), 3);
         }
 
         // The timers stand still, so none loads the check points.
-        await using var again = await TestBroker.StartAsync(folder: folder, time: new ManualTimeProvider(MessageClock.OfTest.GetUtcNow()));
+        await using var again = await TestBroker.StartAsync(folder: Folder, time: new ManualTimeProvider(MessageClock.OfTest.GetUtcNow()));
         await OperateAsync(again, RequestCode.UpdateConsumerOffset);
         var response = await again.PopAsync(PopHeader("orders"));
         Assert.Equal((ResponseCode.Success, "0 0 0,1,2"), (response.Code, response.ExtFields["msgOffsetInfo"]));
@@ -95,7 +80,7 @@ public sealed class StaleReceiptTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 1);
         var held = Assert.Single(await broker.PoppedAsync(PopHeader("orders")));
-        await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, new DeleteSubscriptionGroupRequestHeader(Group, false).ToExtFields());
+        await broker.DeleteGroupAsync(Group, withOffsets: false);
 
         await broker.ChangedAsync(held, 1);
         var retry = PopTopics.Retry("orders", Group, v2: false);
@@ -108,13 +93,13 @@ public sealed class StaleReceiptTests
 
     private static async Task OperateAsync(TestBroker broker, int code)
     {
-        var header = code switch
+        var request = code switch
         {
-            RequestCode.UpdateConsumerOffset => new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 0).ToExtFields(),
-            RequestCode.DeleteTopicInBroker => new TopicRequestHeader("orders").ToExtFields(),
-            _ => new DeleteSubscriptionGroupRequestHeader(Group, true).ToExtFields(),
+            RequestCode.UpdateConsumerOffset => broker.CommitAsync(Group, "orders", 0, 0),
+            RequestCode.DeleteTopicInBroker => broker.DeleteTopicAsync("orders"),
+            _ => broker.DeleteGroupAsync(Group),
         };
-        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(code, header)).Code);
+        Assert.Equal(ResponseCode.Success, (await request).Code);
         if (code != RequestCode.DeleteTopicInBroker) return;
         await broker.CreateTopicAsync("orders");
         await FillAsync(broker, 3);

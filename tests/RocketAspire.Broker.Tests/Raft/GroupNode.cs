@@ -1,8 +1,6 @@
-using System.Text;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Faults;
 using RocketAspire.Local;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -72,15 +70,7 @@ internal sealed class GroupNode(InProcessNode node, RaftPeer peer, GroupLog log)
     {
         var store = Broker!.Store;
         store.WaitForDispatch();
-        var bodies = new List<string>();
-        var at = store.QueueBounds(topic, queueId).Min;
-        while (store.ReadQueue(topic, queueId, at, 1000, 1 << 20, null) is { Status: QueueReadStatus.Found } read)
-        {
-            bodies.AddRange(MessageRecordCodec.DecodeAll(read.Body).Select(static record => Encoding.UTF8.GetString(record.Body.Span)));
-            at = read.NextBeginOffset;
-        }
-
-        return bodies;
+        return store.Bodies(topic, queueId);
     }
 
     public byte[] LogBytes()

@@ -87,7 +87,7 @@ public sealed class GroupTests
         });
         Assert.True(follower.Broker.Store.Retention.HasQueueEndsFrom(follower.Broker.Store.MinPhysicalOffset));
 
-        Task DeleteAsync(GroupNode node) => group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.DeleteExpiredCommitlog));
+        Task DeleteAsync(GroupNode node) => group.InvokeAsync(node, RequestCode.DeleteExpiredCommitlog);
     }
 
     [Fact]

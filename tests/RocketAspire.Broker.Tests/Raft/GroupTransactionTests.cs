@@ -22,7 +22,14 @@ public sealed class GroupTransactionTests
             }
         );
         var leader = await group.LedAsync();
-        var producer = new Producer(leader);
+        // For each question: whether an answer would find the half message.
+        var found = new ConcurrentQueue<bool>();
+        var producer = Processor.Of(RequestCode.CheckTransactionState, question =>
+        {
+            var offset = question.Header<CheckTransactionStateRequestHeader>().CommitLogOffset;
+            found.Enqueue(leader.Broker!.Store.ReadRecord(offset) is not null);
+            return null;
+        });
         await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance, [producer]);
         var heartbeat = RemotingCommand.CreateRequest(
             RequestCode.HeartBeat,
@@ -44,29 +51,7 @@ public sealed class GroupTransactionTests
         var request = RemotingCommand.CreateRequest(RequestCode.SendMessageV2, half.ToExtFieldsV2(), "a"u8.ToArray());
         Assert.Equal(0, (await client.InvokeAsync(leader.Address, request, TestBroker.Long, Ct)).Code);
         await group.AdvanceAsync(ms: 50);
-        await group.TrueAsync("the producer to be asked", () => Task.FromResult(!producer.Found.IsEmpty));
-        Assert.All(producer.Found, Assert.True);
-    }
-
-    /// <summary>Looks whether an answer would find the half message.</summary>
-    private sealed class Producer(GroupNode leader) : IRequestProcessor
-    {
-        public ConcurrentQueue<bool> Found { get; } = [];
-
-        public int Code => RequestCode.CheckTransactionState;
-
-        public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection,
-            RemotingCommand request,
-            CancellationToken cancellationToken
-        )
-        {
-            Assert.True(
-                RequestHeader.TryRead<CheckTransactionStateRequestHeader>(request.ExtFields, out var header, out var problem),
-                problem
-            );
-            Found.Enqueue(leader.Broker!.Store.ReadRecord(header.CommitLogOffset) is not null);
-            return default;
-        }
+        await group.TrueAsync("the producer to be asked", () => Task.FromResult(!found.IsEmpty));
+        Assert.All(found, Assert.True);
     }
 }

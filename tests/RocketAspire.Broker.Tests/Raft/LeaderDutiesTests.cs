@@ -91,7 +91,7 @@ public sealed class LeaderDutiesTests
         {
             var pull = RemotingCommand.CreateRequest(code, TestBroker.PullHeader("T").ToExtFields());
             var refused = await group.InvokeAsync(vip, pull);
-            Assert.Equal((ResponseCode.RequestCodeNotSupported, $" request type {code} not supported"), (refused.Code, refused.Remark));
+            Assert.Equal((ResponseCode.RequestCodeNotSupported, $" request type {code} not supported"), refused.Outcome());
         }
     }
 
@@ -160,7 +160,7 @@ public sealed class LeaderDutiesTests
         {
             Assert.Equal(
                 ResponseCode.ServiceNotAvailable,
-                (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
+                (await group.InvokeAsync(node, RequestCode.LockBatchMq, null, LockBody("c1"))).Code
             );
         }
         leader = await group.FailOverAsync(leader);
@@ -192,7 +192,7 @@ public sealed class LeaderDutiesTests
 
     private static async Task<int> LockedAsync(TestGroup group, GroupNode node, string client)
     {
-        var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody(client)));
+        var answer = await group.InvokeAsync(node, RequestCode.LockBatchMq, null, LockBody(client));
         return LockedQueuesBody.Decode(answer.Body.Span).Queues.Count;
     }
 }

@@ -10,8 +10,6 @@ namespace RocketAspire.Broker.Tests.Raft;
 
 public sealed class StoreRaftLogTests
 {
-    private static readonly System.Net.IPEndPoint Host = new(System.Net.IPAddress.Loopback, 1);
-
     [Fact]
     public async Task Reads_end_with_a_record_and_give_the_whole_log_piece_by_piece()
     {
@@ -71,7 +69,7 @@ public sealed class StoreRaftLogTests
         Assert.False(log.Read(8192, 100).IsEmpty);
     }
 
-    private static MessageRecord Message(int bytes) => new() { Topic = "T", BornHost = Host, StoreHost = Host, Body = new byte[bytes] };
+    private static MessageRecord Message(int bytes) => TestBroker.Message("T", new byte[bytes]);
 
     private static Task<MessageStore> OpenAsync() =>
         MessageStore.OpenAsync(

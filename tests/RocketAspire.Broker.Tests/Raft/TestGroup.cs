@@ -167,30 +167,24 @@ internal sealed class TestGroup : IAsyncDisposable
 
     public Task<RemotingCommand> InvokeAsync(GroupNode node, RemotingCommand request) => InvokeAsync(node.Address, request);
 
+    public Task<RemotingCommand> InvokeAsync(GroupNode node, int code, ExtFields? fields = null, byte[]? body = null) =>
+        InvokeAsync(node, RemotingCommand.CreateRequest(code, fields, body));
+
     public async Task<RemotingCommand> InvokeAsync(string address, RemotingCommand request) =>
         await _client.InvokeAsync(address, request, TestBroker.Long, Ct);
 
     /// <summary>The group as its name server tells it: brokerId to address.</summary>
     public async Task<SortedDictionary<long, string>> RouteAsync()
     {
-        var answer = await _client.InvokeAsync(
-            _cluster.Topology.NameServerList,
-            RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo),
-            TestBroker.Long,
-            Ct
-        );
+        var answer = await InvokeAsync(_cluster.Topology.NameServerList, RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo));
         return ClusterInfo.Decode(answer.Body.Span).BrokerAddrTable.TryGetValue("broker-a", out var broker) ? broker.BrokerAddrs : [];
     }
 
     /// <summary>The topics that the name server lists for users.</summary>
     public async Task<IReadOnlyCollection<string>> TopicsAsync()
     {
-        var answer = await _client.InvokeAsync(
-            _cluster.Topology.NameServerList,
-            RemotingCommand.CreateRequest(RequestCode.GetAllTopicListFromNameserver),
-            TestBroker.Long,
-            Ct
-        );
+        var request = RemotingCommand.CreateRequest(RequestCode.GetAllTopicListFromNameserver);
+        var answer = await InvokeAsync(_cluster.Topology.NameServerList, request);
         return TopicList.Decode(answer.Body.Span).Topics;
     }
 

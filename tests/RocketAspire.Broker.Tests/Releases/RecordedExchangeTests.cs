@@ -1,7 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Releases;
@@ -85,15 +83,7 @@ public sealed class RecordedExchangeTests
     private static async Task<TestBroker> StartWithLiteGroupsAsync(CollectedLogs logs, string[] settings)
     {
         var broker = await ReleaseBroker.StartAsync("5.5", logs, settings);
-        var topic = new CreateTopicRequestHeader
-        {
-            Topic = "Chats",
-            ReadQueueNums = 4,
-            WriteQueueNums = 4,
-            Perm = PermName.ReadWrite,
-            Attributes = "+message.type=LITE",
-        };
-        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, topic.ToExtFields())).Code);
+        await broker.CreateTopicAsync("Chats", attributes: "+message.type=LITE");
         var group = new SubscriptionGroupConfig { GroupName = "unbound" };
         broker.Node.Tables.Groups.Put(group);
         broker.Node.Tables.Groups.Put(group with { GroupName = "lite1", Attributes = new() { ["+lite.bind.topic"] = "Chats" } });

@@ -1,6 +1,5 @@
 using System.Text;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -39,6 +38,4 @@ internal static class ReleaseBroker
         broker.SendAsync(
             TestBroker.Header(topic, 0, outer) with { Batch = true },
             BatchMessageCodec.Encode([.. inner.Select(static text => new BatchMessage(0, new byte[1], Encoding.UTF8.GetBytes(text)))]));
-
-    public static string? Property(this MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
 }

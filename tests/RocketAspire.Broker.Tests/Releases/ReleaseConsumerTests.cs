@@ -88,8 +88,8 @@ public sealed class ReleaseConsumerTests
         var empty = new QueryConsumerOffsetRequestHeader(Group, "empty", 0);
         var noZero = new QueryConsumerOffsetRequestHeader(Group, "orders", 0) { SetZeroIfNotFound = false };
 
-        Assert.Equal(inEmptyQueue, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, empty.ToExtFields())).Code);
-        Assert.Equal(withoutZero, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, noZero.ToExtFields())).Code);
+        Assert.Equal(inEmptyQueue, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, empty)).Code);
+        Assert.Equal(withoutZero, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, noZero)).Code);
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class ReleaseConsumerTests
         await using var broker = await ReleaseBroker.StartAsync(release);
 
         var header = new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 5);
-        var response = await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, header.ToExtFields());
+        var response = await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, header);
 
         Assert.Equal((code, stored), (response.Code, OffsetOf(broker)));
     }
@@ -114,7 +114,7 @@ public sealed class ReleaseConsumerTests
         await using var broker = await WithOneMessageAsync(release);
         await broker.CommittedAsync(Group, "orders", 0, 1);
 
-        await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { { "topic", "orders" } });
+        await broker.DeleteTopicAsync("orders");
 
         Assert.Null(broker.Node.Tables.Topics.Find("orders"));
         Assert.Equal(left, OffsetOf(broker));
@@ -147,7 +147,7 @@ public sealed class ReleaseConsumerTests
         await using var broker = await WithOneMessageAsync(release);
         var header = new SearchOffsetRequestHeader("orders", 0, long.MaxValue / 2, boundary);
 
-        Assert.Equal(offset, (await broker.InvokeAsync(RequestCode.SearchOffsetByTimestamp, header.ToExtFields())).ExtFields["offset"]);
+        Assert.Equal(offset, (await broker.InvokeAsync(RequestCode.SearchOffsetByTimestamp, header)).ExtFields["offset"]);
     }
 
     [Fact]
@@ -159,9 +159,9 @@ public sealed class ReleaseConsumerTests
 
         Assert.Equal(ResponseCode.Success, await ResetAsync(broker));
         var commit = new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 1);
-        var ignored = await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, commit.ToExtFields());
+        var ignored = await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, commit);
 
-        Assert.Equal((ResponseCode.Success, "Offset has been previously reset"), (ignored.Code, ignored.Remark));
+        Assert.Equal((ResponseCode.Success, "Offset has been previously reset"), ignored.Outcome());
         Assert.Equal(0, OffsetOf(broker));
         var moved = await broker.PullAsync(PullHeader("orders", offset: 1));
         Assert.Equal((ResponseCode.PullOffsetMoved, "0"), (moved.Code, moved.ExtFields["nextBeginOffset"]));
@@ -174,24 +174,15 @@ public sealed class ReleaseConsumerTests
     public async Task On_5_3_a_reset_waits_for_a_pull_until_the_group_pops(bool inOrder)
     {
         await using var broker = await WithOneMessageAsync("5.3");
-        var pop = new PopMessageRequestHeader
-        {
-            ConsumerGroup = Group,
-            Topic = "orders",
-            QueueId = 0,
-            MaxMsgNums = 1,
-            InvisibleTime = 60_000,
-            BornTime = broker.NowMs,
-            Order = inOrder,
-        };
-        await broker.InvokeAsync(RequestCode.PopMessage, pop.ToExtFields());
+        var pop = Popping.PopClient.PopHeader("orders", queueId: 0, max: 1, group: Group) with { BornTime = broker.NowMs, Order = inOrder };
+        await broker.InvokeAsync(RequestCode.PopMessage, pop);
         var offsets = broker.Node.Tables.ConsumerOffsets;
 
         Assert.Equal(ResponseCode.Success, await ResetAsync(broker));
         // As the timer that commits the progress of pops does.
         offsets.TakeReset(Group, "orders", 0, out _);
         Assert.True(offsets.Resets.Has(Group, "orders", 0));
-        await broker.InvokeAsync(RequestCode.PopMessage, pop.ToExtFields());
+        await broker.InvokeAsync(RequestCode.PopMessage, pop);
         Assert.False(offsets.Resets.Has(Group, "orders", 0));
     }
 
@@ -246,6 +237,6 @@ public sealed class ReleaseConsumerTests
     private static async Task<int> ResetAsync(TestBroker broker, int? queueId = null)
     {
         var header = new ResetOffsetRequestHeader("orders", Group, Timestamp: 0, IsForce: true) { QueueId = queueId };
-        return (await broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header.ToExtFields())).Code;
+        return (await broker.InvokeAsync(RequestCode.InvokeBrokerToResetOffset, header)).Code;
     }
 }

@@ -125,7 +125,7 @@ public sealed class ReleaseLiteTests
     private static async Task<(string, int, long, long)[]> RowsAsync(TestBroker broker, string? topic)
     {
         var header = new GetConsumeStatsRequestHeader(Group, topic);
-        var answer = await broker.InvokeAsync(RequestCode.GetConsumeStats, header.ToExtFields());
+        var answer = await broker.InvokeAsync(RequestCode.GetConsumeStats, header);
         return
         [
             .. ConsumeStats.Decode(answer.Body.Span).Queues

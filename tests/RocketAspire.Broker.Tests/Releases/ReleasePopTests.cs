@@ -73,7 +73,7 @@ public sealed class ReleasePopTests : IDisposable
         await FillAsync(broker, 1);
         await TakeAsync(broker, Pop);
 
-        var deleted = await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" });
+        var deleted = await broker.DeleteTopicAsync("orders");
         Assert.Equal(ResponseCode.Success, deleted.Code);
         await FillAsync(broker, 1);
         await broker.CommittedAsync(Group, "orders", 0, 1);
@@ -112,7 +112,7 @@ public sealed class ReleasePopTests : IDisposable
         await using var broker = await StartAsync(release);
         var query = new QueryConsumerOffsetRequestHeader(Group, "orders", 0).ToExtFields();
         Assert.Equal($"{offset}", (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, query)).ExtFields["offset"]);
-        var stats = await broker.InvokeAsync(RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(Group, "orders").ToExtFields());
+        var stats = await broker.InvokeAsync(RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(Group, "orders"));
         Assert.Contains($"\"consumerOffset\":{offset}", Encoding.UTF8.GetString(stats.Body.Span), StringComparison.Ordinal);
         await broker.InvokeAsync(
             RequestCode.CloneGroupOffset, new() { ["srcGroup"] = Group, ["destGroup"] = "copy", ["offline"] = "true" });
@@ -204,7 +204,7 @@ public sealed class ReleasePopTests : IDisposable
     {
         var response = await broker.PopAsync(header);
         if (response.Code == ResponseCode.PollingTimeout) return [];
-        Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.Success, "FOUND"), response.Outcome());
         return Read(response);
     }
 

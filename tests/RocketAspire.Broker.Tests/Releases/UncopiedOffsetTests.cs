@@ -26,7 +26,7 @@ public sealed class UncopiedOffsetTests
         var logs = new CollectedLogs();
         await using var master = await ReleaseBroker.StartAsync(release, repair);
         await using var slave = await ReleaseBroker.StartAsync(release, logs, "brokerRole=SLAVE", "brokerId=1", repair);
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(master);
         await master.SentAsync(Topic, "a");
         await master.SentAsync(Topic, "b");
         master.Node.Tables.ConsumerOffsets.Commit(Group, Topic, 0, 1);
@@ -116,14 +116,14 @@ public sealed class UncopiedOffsetTests
     private static async Task PullAsync(TestGroup group, GroupNode node)
     {
         var header = TestBroker.PullHeader(Topic) with { ConsumerGroup = Group };
-        var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.PullMessage, header.ToExtFields()));
+        var answer = await group.InvokeAsync(node, RequestCode.PullMessage, header.ToExtFields());
         Assert.Equal(ResponseCode.Success, answer.Code);
     }
 
     private static async Task CommitAsync(TestGroup group, GroupNode node, int queueId, long offset)
     {
         var header = new UpdateConsumerOffsetRequestHeader(Group, Topic, queueId, offset);
-        var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, header.ToExtFields()));
+        var answer = await group.InvokeAsync(node, RequestCode.UpdateConsumerOffset, header.ToExtFields());
         Assert.Equal(ResponseCode.Success, answer.Code);
     }
 
@@ -133,7 +133,7 @@ public sealed class UncopiedOffsetTests
         await Eventually.TrueAsync("a pop with messages", async () =>
         {
             var header = PopClient.PopHeader(Topic, queueId: 0, max: 32, invisibleMs: 600_000);
-            var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.PopMessage, header.ToExtFields()));
+            var answer = await group.InvokeAsync(node, RequestCode.PopMessage, header.ToExtFields());
             if (answer.Code == ResponseCode.Success) texts.AddRange(PopClient.Read(answer).Select(static message => message.Text));
             return texts.Count > 0;
         });

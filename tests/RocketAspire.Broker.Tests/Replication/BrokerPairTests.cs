@@ -45,10 +45,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
             .Store.Queues.Where(static queue => queue.Topic is "T" or "Orders")
             .Sum(queue => slave.Store.QueueBounds(queue.Topic, queue.QueueId).Max);
         await Eventually.TrueAsync("the slave to count its messages", async () =>
-        {
-            var info = KvTable.Decode((await slave.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
-            return info["msgPutTotalTodayNow"] == stored.ToString(CultureInfo.InvariantCulture);
-        });
+            await slave.TroubleAsync("msgPutTotalTodayNow") == stored.ToString(CultureInfo.InvariantCulture));
         await master.DisposeAsync();
         Assert.Equal("one", TestBroker.Text(Assert.Single(await slave.PulledAsync("Orders"))));
         Assert.NotEqual(ResponseCode.Success, (await slave.SendAsync("Orders", "two")).Code);
@@ -61,17 +58,11 @@ public sealed class BrokerPairTests : IAsyncDisposable
         await SentAsync(master);
         for (var i = 0; i < 3; i++) await master.SentAsync("Orders", $"old {i}");
         await Eventually.TrueAsync("the slave to hold the messages", () => slave.Store.QueueBounds("Orders", 0).Max == 3);
-        Assert.Equal(
-            ResponseCode.Success,
-            (await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Orders").ToExtFields())).Code
-        );
+        Assert.Equal(ResponseCode.Success, (await master.DeleteTopicAsync("Orders")).Code);
         await Eventually.TrueAsync("the slave to drop the queue", () =>
             slave.Store.Queues.All(static queue => queue.Topic != "Orders")
         );
-        Assert.Equal(
-            ResponseCode.Success,
-            (await slave.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("T").ToExtFields())).Code
-        );
+        Assert.Equal(ResponseCode.Success, (await slave.DeleteTopicAsync("T")).Code);
 
         await master.SentAsync("Orders", "new");
         await Eventually.TrueAsync("the slave to hold the new message", () => slave.Store.QueueBounds("Orders", 0).Max == 1);
@@ -87,7 +78,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
         await SentAsync(master);
         for (var i = 0; i < 3; i++) await master.SentAsync("Orders", $"old {i}");
         var lostFrom = master.Node.Store.MaxPhysicalOffset;
-        await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Orders").ToExtFields());
+        await master.DeleteTopicAsync("Orders");
         await master.SentAsync("Orders", "new");
         var lostBytes = master.Node.Store.MaxPhysicalOffset - lostFrom;
         await master.DisposeAsync();
@@ -109,7 +100,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
             Assert.All(answers, static answer => Assert.Equal(ResponseCode.ServiceNotAvailable, answer.Code));
         }
 
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(master);
         await SentAsync(master);
         Assert.Equal("new", TestBroker.Text(Assert.Single(await master.PulledAsync("Orders"))));
     }
@@ -209,7 +200,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
         FlushMode flush, BrokerRole role, TestBroker? master, TemporaryFolder? folder = null, PowerLossDevice? device = null,
         string bootId = "boot")
     {
-        var (port, haPort) = (ReplicaNode.FreePort(), ReplicaNode.FreePort());
+        var (port, haPort) = (FreePorts.Next(), FreePorts.Next());
         var broker = await TestBroker.StartAsync(options => options with
         {
             ListenPort = port,
@@ -222,7 +213,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
             Store = options.Store with { Flush = flush, BootId = () => bootId },
         }, folder, device);
         _brokers.Add(broker);
-        if (master is not null) broker.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        if (master is not null) broker.Follow(master);
         return broker;
     }
 

@@ -3,16 +3,14 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-public sealed class MasterSlaveTests : IAsyncDisposable
+public sealed class MasterSlaveTests : PairOfNodes
 {
-    private readonly List<ReplicaNode> _nodes = [];
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_slave_becomes_byte_identical_and_writers_wait_for_it(bool syncFlush)
     {
-        var (master, slave) = await StartPairAsync(syncFlush);
+        var (master, slave) = await StartPairAsync(syncFlush: syncFlush);
         for (var i = 0; i < 500; i++) Assert.Equal(ReplicationAck.Ok, await master.SendAsync($"message {i} {new string('x', 300)}"));
         Assert.Equal(master.Store.MaxPhysicalOffset, slave.Store.MaxPhysicalOffset);
         Assert.Equal(master.LogBytes(), slave.LogBytes());
@@ -87,7 +85,7 @@ public sealed class MasterSlaveTests : IAsyncDisposable
         await master.StartAsync();
         await WritableAsync(master);
 
-        await HoldsAsync(master, 1000);
+        await HoldsManyAsync(master, 1000);
         Assert.Equal("the topics", master.Topics.Text);
         Assert.Equal("the offsets", master.Offsets.Text);
         Assert.Equal(2, master.Store.Terms.Last);
@@ -139,7 +137,7 @@ public sealed class MasterSlaveTests : IAsyncDisposable
 
         await slave.StartAsync();
         await WritableAsync(master);
-        await HoldsAsync(master, 300);
+        await HoldsManyAsync(master, 300);
     }
 
     [Fact]
@@ -205,18 +203,16 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     [Fact]
     public async Task Nodes_that_do_not_belong_together_are_kept_apart()
     {
-        var (master, slave) = Pair();
-        slave.Configure = static options => options with { BrokerName = "broker-b" };
+        var (master, _) = Pair();
         using var logs = new CollectedLogs();
-        var stranger = new ReplicaNode
+        await using var stranger = new ReplicaNode
         {
             Role = ReplicationRole.Slave,
             MasterPort = master.Port,
             MasterHaPort = master.HaPort,
-            Configure = slave.Configure,
+            Configure = static options => options with { BrokerName = "broker-b" },
             Logs = logs,
         };
-        _nodes.Add(stranger);
         await master.StartAsync();
         await stranger.StartAsync();
         await Eventually.TrueAsync("the refusal to be told", () => logs.Contains("brokerName is broker-b"));
@@ -244,53 +240,11 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     private static string Text(int number) => $"message {number} {new string('x', 200)}";
 
     /// <summary>Queues follow the log a moment later.</summary>
-    private static Task HoldsAsync(ReplicaNode node, int count) =>
+    private static Task HoldsManyAsync(ReplicaNode node, int count) =>
         Eventually.TrueAsync($"all {count} messages to be readable in order", () =>
             node.Messages().Take(count).SequenceEqual(Enumerable.Range(0, count).Select(Text))
         );
 
-    private static Task WritableAsync(ReplicaNode master) =>
-        Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));
-
-    private static async Task OkAsync(ReplicaNode master)
-    {
-        await WritableAsync(master);
-        await Eventually.TrueAsync("the master to answer 0", async () => await master.SendAsync("again") == ReplicationAck.Ok);
-    }
-
     private static Task CaughtUpAsync(ReplicaNode master, ReplicaNode slave) =>
         Eventually.TrueAsync("the slave to have caught up", () => slave.Store.MaxPhysicalOffset == master.Store.MaxPhysicalOffset);
-
-    private (ReplicaNode Master, ReplicaNode Slave) Pair(bool syncFlush = false)
-    {
-        var master = new ReplicaNode
-        {
-            Role = ReplicationRole.Master,
-            SyncFlush = syncFlush,
-            Configure = static options => options with { SyncMaster = true, TotalReplicas = 2 },
-        };
-        var slave = new ReplicaNode
-        {
-            Role = ReplicationRole.Slave,
-            SyncFlush = syncFlush,
-            MasterPort = master.Port,
-            MasterHaPort = master.HaPort,
-        };
-        _nodes.AddRange([slave, master]);
-        return (master, slave);
-    }
-
-    private async Task<(ReplicaNode Master, ReplicaNode Slave)> StartPairAsync(bool syncFlush = false)
-    {
-        var (master, slave) = Pair(syncFlush);
-        await master.StartAsync();
-        await slave.StartAsync();
-        await WritableAsync(master);
-        return (master, slave);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in _nodes) await node.DisposeAsync();
-    }
 }

@@ -44,7 +44,7 @@ public abstract class PairOfNodes : IAsyncDisposable
         Assert.Equal(master.LogBytes()[(int)Math.Max(0, from)..], slave.LogBytes()[(int)Math.Max(0, -from)..]);
     }
 
-    internal async Task<(ReplicaNode Master, ReplicaNode Slave)> StartPairAsync(int seed, bool syncFlush)
+    internal (ReplicaNode Master, ReplicaNode Slave) Pair(int seed = 0, bool syncFlush = false)
     {
         var master = new ReplicaNode(seed)
         {
@@ -62,6 +62,12 @@ public abstract class PairOfNodes : IAsyncDisposable
             MasterHaPort = master.HaPort,
         };
         _nodes.AddRange([slave, master]);
+        return (master, slave);
+    }
+
+    internal async Task<(ReplicaNode Master, ReplicaNode Slave)> StartPairAsync(int seed = 0, bool syncFlush = false)
+    {
+        var (master, slave) = Pair(seed, syncFlush);
         await master.StartAsync();
         await slave.StartAsync();
         await WritableAsync(master);

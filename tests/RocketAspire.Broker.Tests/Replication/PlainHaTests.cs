@@ -137,7 +137,7 @@ public sealed class PlainHaTests : IAsyncDisposable
         for (var i = 0; i < 20; i++) source.Append($"message {i}");
         var log = source.LogBytes();
 
-        var (port, haPort) = (ReplicaNode.FreePort(), ReplicaNode.FreePort());
+        var (port, haPort) = (FreePorts.Next(), FreePorts.Next());
         await ServeTablesAsync(port);
         using var listener = HaStub.Listen(haPort);
         var slave = new ReplicaNode
@@ -177,7 +177,7 @@ public sealed class PlainHaTests : IAsyncDisposable
     [InlineData(-1)]
     public async Task Our_slave_leaves_a_master_that_sends_nonsense_and_tries_again(int offset)
     {
-        var (port, haPort) = (ReplicaNode.FreePort(), ReplicaNode.FreePort());
+        var (port, haPort) = (FreePorts.Next(), FreePorts.Next());
         await ServeTablesAsync(port);
         using var listener = HaStub.Listen(haPort);
         var slave = new ReplicaNode { Role = ReplicationRole.Slave, MasterPort = port, MasterHaPort = haPort };
@@ -215,17 +215,12 @@ public sealed class PlainHaTests : IAsyncDisposable
     [Fact]
     public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
     {
-        await using var master = new ReplicaNode
+        var master = await StartMasterAsync(static options => options with
         {
-            Role = ReplicationRole.Master,
-            Configure = static options => options with
-            {
-                SyncMaster = true,
-                SlaveTimeout = TimeSpan.FromMilliseconds(100),
-                HaHousekeepingInterval = TimeSpan.FromSeconds(2),
-            },
-        };
-        await master.StartAsync();
+            SyncMaster = true,
+            SlaveTimeout = TimeSpan.FromMilliseconds(100),
+            HaHousekeepingInterval = TimeSpan.FromSeconds(2),
+        });
         using var slave = await HaStub.ConnectAsync(master.HaPort);
         await slave.ReportAsync(0);
         await Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));

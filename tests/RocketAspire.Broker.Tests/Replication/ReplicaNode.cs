@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -26,9 +25,9 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
     private RemotingServer? _server;
     private RemotingClient? _client;
 
-    public int Port { get; init; } = FreePort();
+    public int Port { get; init; } = FreePorts.Next();
 
-    public int HaPort { get; init; } = FreePort();
+    public int HaPort { get; init; } = FreePorts.Next();
 
     public required ReplicationRole Role { get; init; }
 
@@ -144,34 +143,11 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
         return bytes.ToArray();
     }
 
-    public List<string> Messages()
-    {
-        var result = new List<string>();
-        var bounds = Store.QueueBounds("T", 0);
-        for (var offset = bounds.Min; offset < bounds.Max;)
-        {
-            var read = Store.ReadQueue("T", 0, offset, 1000, 1 << 20, null);
-            if (read.Status != QueueReadStatus.Found)
-            {
-                break;
-            }
-            result.AddRange(MessageRecordCodec.DecodeAll(read.Body).Select(record => Encoding.UTF8.GetString(record.Body.Span)));
-            offset = read.NextBeginOffset;
-        }
-        return result;
-    }
+    public List<string> Messages() => Store.Bodies("T", 0);
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
-    public static MessageRecord Message(string text, string topic = "T") => new()
-    {
-        Topic = topic,
-        BornHost = new(IPAddress.Loopback, 1),
-        StoreHost = new(IPAddress.Loopback, 2),
-        Body = Encoding.UTF8.GetBytes(text),
-    };
-
-    public static int FreePort() => FreePorts.Next();
+    public static MessageRecord Message(string text, string topic = "T") => TestBroker.Message(topic, Encoding.UTF8.GetBytes(text));
 
     private ReplicationOptions DefaultOptions() => new()
     {

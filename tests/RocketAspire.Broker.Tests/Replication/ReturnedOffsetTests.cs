@@ -1,23 +1,20 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
-public sealed class ReturnedOffsetTests
+public sealed class ReturnedOffsetTests : TemporaryFolderCase
 {
     private static readonly string[] Groups = ["ahead", "behind", "beyond", "reset", "recreated"];
 
     [Fact]
     public async Task A_returning_master_takes_the_progress_that_skips_no_message_and_undoes_no_reset()
     {
-        using var folder = new TemporaryFolder();
         await using var slave = await TestBroker.StartAsync(static options => options with { Role = BrokerRole.Slave, BrokerId = 1 });
-        await using (var first = await TestBroker.StartAsync(folder: folder))
+        await using (var first = await TestBroker.StartAsync(folder: Folder))
         {
-            Follow(slave, first);
+            slave.Follow(first);
             foreach (var topic in (string[])["Orders", "Again"]) await FillAsync(first, topic);
             foreach (var group in Groups) await first.CommittedAsync(group, TopicOf(group), 0, 2);
             await Eventually.TrueAsync("the slave to have all", () =>
@@ -25,13 +22,13 @@ public sealed class ReturnedOffsetTests
         }
 
         foreach (var (group, offset) in Groups.Zip([5, 1, 9, 5, 5])) await slave.CommittedAsync(group, TopicOf(group), 0, offset);
-        await using var master = await TestBroker.StartAsync(folder: folder);
+        await using var master = await TestBroker.StartAsync(folder: Folder);
         // A reset beyond the master's stale offset is still behind the slave's.
         await master.CommittedAsync("reset", "Orders", 0, 3);
-        var deletion = await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Again").ToExtFields());
+        var deletion = await master.DeleteTopicAsync("Again");
         Assert.Equal(ResponseCode.Success, deletion.Code);
         await FillAsync(master, "Again");
-        Follow(slave, master);
+        slave.Follow(master);
 
         await Eventually.TrueAsync("the slave to have the master's offsets", () => OffsetsAt(slave)[1] == 2);
         Assert.Equal([5, 2, 2, 3, -1], OffsetsAt(master));
@@ -46,11 +43,10 @@ public sealed class ReturnedOffsetTests
     [Fact]
     public async Task A_slave_does_not_move_a_group_past_messages_that_replace_lost_ones()
     {
-        using var folder = new TemporaryFolder();
         await using var slave = await TestBroker.StartAsync(static options => options with { Role = BrokerRole.Slave, BrokerId = 1 });
-        await using (var first = await TestBroker.StartAsync(folder: folder))
+        await using (var first = await TestBroker.StartAsync(folder: Folder))
         {
-            Follow(slave, first);
+            slave.Follow(first);
             await FillAsync(first, "Orders");
             await first.CommittedAsync("ahead", "Orders", 0, 8);
             await Eventually.TrueAsync("the slave to have all", () =>
@@ -58,9 +54,9 @@ public sealed class ReturnedOffsetTests
         }
 
         await slave.CommittedAsync("ahead", "Orders", 0, 9);
-        await using (var second = await TestBroker.StartAsync(folder: folder)) await FillAsync(second, "Orders");
-        await using var master = await TestBroker.StartAsync(folder: folder);
-        Follow(slave, master);
+        await using (var second = await TestBroker.StartAsync(folder: Folder)) await FillAsync(second, "Orders");
+        await using var master = await TestBroker.StartAsync(folder: Folder);
+        slave.Follow(master);
 
         await Eventually.TrueAsync("the slave to have the master's offset", () => OffsetsAt(slave)[0] == 5);
         Assert.Equal(5, OffsetsAt(master)[0]);
@@ -72,7 +68,7 @@ public sealed class ReturnedOffsetTests
         await using var slave = await TestBroker.StartAsync(static options => options with { Role = BrokerRole.Slave, BrokerId = 1 });
         await using (var first = await TestBroker.StartAsync())
         {
-            Follow(slave, first);
+            slave.Follow(first);
             await FillAsync(first, "Orders");
             await first.CommittedAsync("ahead", "Orders", 0, 8);
             await first.CommittedAsync("behind", "Orders", 0, 4);
@@ -81,7 +77,7 @@ public sealed class ReturnedOffsetTests
         }
 
         await using var master = await TestBroker.StartAsync(static options => options with { TotalReplicas = 2 });
-        Follow(slave, master);
+        slave.Follow(master);
 
         await Eventually.TrueAsync("the master to open", () => master.Node.Replication.Writes.AcceptsWrites(out _));
         Assert.Equal([5, 4], OffsetsAt(master)[..2]);
@@ -91,9 +87,6 @@ public sealed class ReturnedOffsetTests
 
     private static long[] OffsetsAt(TestBroker broker) =>
         [.. Groups.Select(group => broker.Node.Tables.ConsumerOffsets.Query(group, TopicOf(group), 0))];
-
-    private static void Follow(TestBroker slave, TestBroker master) =>
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
 
     private static async Task FillAsync(TestBroker master, string topic)
     {

@@ -114,8 +114,7 @@ public sealed class TableChangesToSlaveTests
     /// <summary>Asks as a slave does, and notes the answer's versions in the fields.</summary>
     private static async Task<List<TableCopy>> AskAsync(TestBroker master, ExtFields fields)
     {
-        var answer = await master.InvokeAsync(RequestCode.ReplicationMetadataPush, fields);
-        Assert.Equal((ResponseCode.Success, null), (answer.Code, answer.Remark));
+        var answer = await master.InvokeAsync(RequestCode.ReplicationMetadataPush, fields).SucceedsAsync();
         var copies = TableBundle.Decode(answer.Body);
         fields.Add("instance", answer.ExtFields["instance"]);
         foreach (var copy in copies) fields.Add(copy.Name, copy.Version);
@@ -127,7 +126,7 @@ public sealed class TableChangesToSlaveTests
     internal static async Task<TestBroker> StartSlaveAsync(TestBroker master, PowerLossDevice? disk = null)
     {
         var slave = await StartAsync(BrokerRole.Slave, disk);
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(master);
         return slave;
     }
 

@@ -37,7 +37,7 @@ public sealed class MessageMetricsTests
         var sent = await broker.SentAsync("orders", "x");
         Assert.True(MessageId.TryParse(sent.MsgId, out _, out var offset));
         var header = new ConsumerSendMsgBackRequestHeader { Offset = offset, Group = "consumers", DelayLevel = -1 };
-        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, header.ToExtFields())).Code);
+        Assert.Equal(ResponseCode.Success, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, header)).Code);
 
         Assert.Equal(1, metrics.Sum("send_to_dlq_messages_total"));
         Assert.Equal("consumer_group=consumers is_system=False topic=orders", metrics.Labels("send_to_dlq_messages_total"));
@@ -80,7 +80,7 @@ public sealed class MessageMetricsTests
         using var metrics = new MetricsListener(broker);
         await broker.CreateTopicAsync("orders");
         var refused = new CreateTopicRequestHeader { Topic = TopicNames.Schedule, ReadQueueNums = 1, WriteQueueNums = 1, Perm = 6 };
-        var response = await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, refused.ToExtFields());
+        var response = await broker.InvokeAsync(RequestCode.UpdateAndCreateTopic, refused);
         Assert.Equal(ResponseCode.InvalidParameter, response.Code);
         var took = metrics.Values("topic_create_execution_time", ("invocation_status", "success"), ("is_system", false));
         Assert.InRange(Assert.Single(took), 0, 20_000);

@@ -18,15 +18,15 @@ public sealed class TransactionMetricsTests
         var bornAt = Now - 7000;
         var header = TestBroker.Header("orders", properties: TestBroker.Properties(("TRAN_MSG", "true"), ("PGROUP", "producers")));
         var response = await broker.SendAsync(header with { BornTimestamp = bornAt }, [1]);
-        Assert.True(RequestHeader.TryRead<SendMessageResponseHeader>(response.ExtFields, out var first, out var problem), problem);
+        var first = response.Header<SendMessageResponseHeader>();
         var second = await TestProducer.SendHalfAsync(broker, "b");
         await TestProducer.SendHalfAsync(broker, "c");
         Assert.Equal(3, metrics.Read("half_messages", ("topic", "orders")));
 
-        response = await TestProducer.EndAsync(broker, TestProducer.EndOf(first, MessageSysFlag.TransactionCommit));
+        response = await TestProducer.EndAsync(broker, first, MessageSysFlag.TransactionCommit);
         Assert.Equal(ResponseCode.Success, response.Code);
         Assert.Equal(7, Assert.Single(metrics.Values("finish_message_latency", ("topic", "orders"))));
-        await TestProducer.EndAsync(broker, TestProducer.EndOf(second, MessageSysFlag.TransactionRollback));
+        await TestProducer.EndAsync(broker, second, MessageSysFlag.TransactionRollback);
         Assert.Equal((1, 1), (metrics.Sum("commit_messages_total"), metrics.Sum("rollback_messages_total")));
         Assert.Equal("topic=orders", metrics.Labels("rollback_messages_total"));
         Assert.Equal(1, metrics.Read("half_messages"));
@@ -41,7 +41,7 @@ public sealed class TransactionMetricsTests
             using var metrics = new MetricsListener(broker);
             await TestProducer.SendHalfAsync(broker, "open");
             var ended = await TestProducer.SendHalfAsync(broker, "ended");
-            await TestProducer.EndAsync(broker, TestProducer.EndOf(ended, MessageSysFlag.TransactionCommit));
+            await TestProducer.EndAsync(broker, ended, MessageSysFlag.TransactionCommit);
             for (var round = 0; round < 3; round++) await broker.CheckTransactionsAsync();
             Assert.Equal(5, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
             Assert.Equal(1, metrics.Read("half_messages"));

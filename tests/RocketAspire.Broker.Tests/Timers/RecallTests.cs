@@ -76,15 +76,14 @@ public sealed class RecallTests
         foreach (var nonsense in new[] { "", "!", "djE=" })
         {
             var response = await RecallAsync(broker, "orders", nonsense);
-            Assert.Equal((ResponseCode.IllegalOperation, "recall handle is invalid"), (response.Code, response.Remark));
+            Assert.Equal((ResponseCode.IllegalOperation, "recall handle is invalid"), response.Outcome());
         }
 
         Assert.Equal((0, null), await CodeAsync("orders", right));
 
         async Task<(int, string?)> CodeAsync(string topic, RecallHandle handle)
         {
-            var response = await RecallAsync(broker, topic, handle.ToString());
-            return (response.Code, response.Remark);
+            return await RecallAsync(broker, topic, handle.ToString()).OutcomeAsync();
         }
     }
 
@@ -93,11 +92,11 @@ public sealed class RecallTests
     {
         await using var broker = await TestBroker.StartAsync();
         var response = await RecallAsync(broker, "orders", "x");
-        Assert.Equal((ResponseCode.NoPermission, "recall failed, operation is forbidden"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.NoPermission, "recall failed, operation is forbidden"), response.Outcome());
     }
 
     internal static Task<RemotingCommand> RecallAsync(TestBroker broker, string topic, string handle) =>
-        broker.InvokeAsync(RequestCode.RecallMessage, new RecallMessageRequestHeader(topic, handle, "producers").ToExtFields());
+        broker.InvokeAsync(RequestCode.RecallMessage, new RecallMessageRequestHeader(topic, handle, "producers"));
 
     internal static RemotingCommand Request(string topic, string handle) =>
         RemotingCommand.CreateRequest(RequestCode.RecallMessage, new RecallMessageRequestHeader(topic, handle, "producers").ToExtFields());

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Timers;
@@ -38,7 +37,7 @@ public sealed class TimerCheckpointTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { BrokerId = 1, Role = BrokerRole.Slave });
         var response = await broker.InvokeAsync(RequestCode.GetTimerCheckPoint);
-        Assert.Equal((ResponseCode.SystemError, "this broker does not deliver timed messages"), (response.Code, response.Remark));
+        Assert.Equal((ResponseCode.SystemError, "this broker does not deliver timed messages"), response.Outcome());
     }
 
     [Fact]
@@ -103,21 +102,16 @@ public sealed class TimerCheckpointTests
         store.WaitForDispatch();
     }
 
-    private static MessageRecord Timed(string body, long deliverMs) =>
-        new()
-        {
-            Topic = TopicNames.Timer,
-            BornTimestamp = deliverMs,
-            BornHost = new IPEndPoint(IPAddress.Loopback, 1),
-            StoreHost = new IPEndPoint(IPAddress.Loopback, 1),
-            Body = Encoding.UTF8.GetBytes(body),
-            Properties = MessageProperties.Encode([
-                new("UNIQ_KEY", body),
-                new("TIMER_OUT_MS", $"{TimerProperties.OutMs(deliverMs)}"),
-                new("REAL_TOPIC", "orders"),
-                new("REAL_QID", "0"),
-            ]),
-        };
+    private static MessageRecord Timed(string body, long deliverMs)
+    {
+        var properties = MessageProperties.Encode([
+            new("UNIQ_KEY", body),
+            new("TIMER_OUT_MS", $"{TimerProperties.OutMs(deliverMs)}"),
+            new("REAL_TOPIC", "orders"),
+            new("REAL_QID", "0"),
+        ]);
+        return TestBroker.Message(TopicNames.Timer, Encoding.UTF8.GetBytes(body), properties, bornMs: deliverMs);
+    }
 
     private static long Long(ReadOnlyMemory<byte> body, int index) => BinaryPrimitives.ReadInt64BigEndian(body.Span[(index * 8)..]);
 }

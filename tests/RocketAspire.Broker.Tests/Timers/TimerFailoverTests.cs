@@ -1,7 +1,6 @@
 using System.Text;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Raft;
-using RocketAspire.Broker.Tests.Replication;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
@@ -107,7 +106,7 @@ public sealed class TimerFailoverTests
     [Fact]
     public async Task A_master_that_returns_without_its_disk_delivers_what_its_slave_kept()
     {
-        var (port, haPort) = (ReplicaNode.FreePort(), ReplicaNode.FreePort());
+        var (port, haPort) = (FreePorts.Next(), FreePorts.Next());
         var master = await MasterAsync(new PowerLossDevice());
         await using var slave = await TestBroker.StartAsync(
             static o =>
@@ -115,12 +114,12 @@ public sealed class TimerFailoverTests
                 {
                     Role = BrokerRole.Slave,
                     BrokerId = 1,
-                    ListenPort = ReplicaNode.FreePort(),
-                    HaListenPort = ReplicaNode.FreePort(),
+                    ListenPort = FreePorts.Next(),
+                    HaListenPort = FreePorts.Next(),
                 },
             device: new PowerLossDevice()
         );
-        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(master);
         await Eventually.TrueAsync("the pair", async () => (await master.SendAsync("T", "first")).Code == ResponseCode.Success);
         await Eventually.TrueAsync("the slave to know the topic", () => slave.Node.Tables.Topics.Find("T") is not null);
         // The queue's end may still lie before messages that are answered already.
@@ -129,7 +128,7 @@ public sealed class TimerFailoverTests
         await master.DisposeAsync();
 
         await using var again = await MasterAsync(new PowerLossDevice());
-        slave.Node.MasterSlave!.OnRegistered(again.Address, again.Node.MasterSlave!.HaServerAddress);
+        slave.Follow(again);
         await again.AdvanceAsync(ms: 2000);
         await Eventually.TrueAsync("the message", () => again.Store.QueueBounds("T", 0).Max > begin);
         await Eventually.TrueAsync("its slave's topics", async () =>
@@ -154,13 +153,8 @@ public sealed class TimerFailoverTests
 
     private static async Task<string> SentAsync(TestGroup group, GroupNode node, string body, long due)
     {
-        var request = RemotingCommand.CreateRequest(
-            RequestCode.SendMessageV2,
-            TestBroker.Header("T", 0, At(due, body.Replace(' ', '-'))).ToExtFieldsV2(),
-            Encoding.UTF8.GetBytes(body)
-        );
-        var answer = await group.InvokeAsync(node, request);
-        Assert.Equal((ResponseCode.Success, null), (answer.Code, answer.Remark));
+        var header = TestBroker.Header("T", 0, At(due, body.Replace(' ', '-'))).ToExtFieldsV2();
+        var answer = await group.InvokeAsync(node, RequestCode.SendMessageV2, header, Encoding.UTF8.GetBytes(body)).SucceedsAsync();
         return answer.ExtFields["recallHandle"] ?? "";
     }
 }

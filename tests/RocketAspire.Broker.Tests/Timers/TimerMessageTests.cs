@@ -41,7 +41,7 @@ public sealed class TimerMessageTests
         )
         {
             var response = await broker.SendAsync("orders", "x", properties: properties);
-            Assert.Equal((ResponseCode.MessageIllegal, Remark), (response.Code, response.Remark));
+            Assert.Equal((ResponseCode.MessageIllegal, Remark), response.Outcome());
         }
 
         await broker.SentAsync("orders", "x", properties: Timed("TIMER_DELAY_SEC", 259_200));
@@ -53,10 +53,7 @@ public sealed class TimerMessageTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { TimerWheelEnable = false });
         var response = await broker.SendAsync("orders", "x", properties: Timed("TIMER_DELAY_SEC", 1));
-        Assert.Equal(
-            (ResponseCode.SystemError, "accurate timer message is not enabled, timerWheelEnable is false"),
-            (response.Code, response.Remark)
-        );
+        Assert.Equal((ResponseCode.SystemError, "accurate timer message is not enabled, timerWheelEnable is false"), response.Outcome());
         Assert.Equal(ResponseCode.NoPermission, (await broker.SendAsync(TopicNames.Timer, "x")).Code);
     }
 
@@ -130,10 +127,7 @@ public sealed class TimerMessageTests
         var sent = await Transactions.TestProducer.SendHalfAsync(broker, "a", 1, ("TIMER_DELAY_MS", "300"));
         Assert.Equal(0, broker.Store.QueueBounds(TopicNames.Timer, 0).Max);
         await broker.AdvanceAsync(ms: 5000);
-        Assert.Equal(
-            0,
-            (await Transactions.TestProducer.EndAsync(broker, Transactions.TestProducer.EndOf(sent, MessageSysFlag.TransactionCommit))).Code
-        );
+        Assert.Equal(0, (await Transactions.TestProducer.EndAsync(broker, sent, MessageSysFlag.TransactionCommit)).Code);
         await broker.AdvanceAsync(ms: 299);
         Assert.Equal(0, broker.Store.QueueBounds("orders", 1).Max);
         await broker.AdvanceAsync(ms: 701);
@@ -168,7 +162,7 @@ public sealed class TimerMessageTests
         var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
         Assert.True(record.StoreTimestamp >= sentAt + delayMs, $"it came {record.StoreTimestamp - sentAt} ms after it was sent");
         Assert.Equal(["later"], (await broker.PulledAsync("orders", 2, subscription: "a")).Select(TestBroker.Text));
-        Assert.Null(MessageProperties.Get(record.Properties.Span, "REAL_TOPIC"));
-        Assert.NotNull(MessageProperties.Get(record.Properties.Span, "TIMER_OUT_MS"));
+        Assert.Null(record.Property("REAL_TOPIC"));
+        Assert.NotNull(record.Property("TIMER_OUT_MS"));
     }
 }

@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Transactions;
@@ -21,14 +20,14 @@ public sealed class EndTransactionTests
         var half = Assert.Single(await broker.PulledAsync(TopicNames.TransHalf));
         Assert.Equal(MessageSysFlag.TransactionNot, MessageSysFlag.TransactionOf(half.SysFlag));
 
-        Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit))));
+        await TestProducer.EndAsync(broker, sent, Commit).SucceedsAsync();
         var message = Assert.Single(await broker.PulledAsync("orders", queueId: 2));
         Assert.Equal("a", TestBroker.Text(message));
         Assert.Equal((Commit, half.PhysicalOffset), (MessageSysFlag.TransactionOf(message.SysFlag), message.PreparedTransactionOffset));
-        Assert.Equal("true", MessageProperties.Get(message.Properties.Span, "TRAN_MSG"));
-        Assert.Equal("uniq-a", MessageProperties.Get(message.Properties.Span, "UNIQ_KEY"));
+        Assert.Equal("true", message.Property("TRAN_MSG"));
+        Assert.Equal("uniq-a", message.Property("UNIQ_KEY"));
         var mark = Assert.Single(broker.Store.ReadAll(TopicNames.TransOpHalf));
-        Assert.Equal(("0", "d"), (TestBroker.Text(mark), MessageProperties.Get(mark.Properties.Span, "TAGS")));
+        Assert.Equal(("0", "d"), (TestBroker.Text(mark), mark.Property("TAGS")));
     }
 
     [Fact]
@@ -36,7 +35,7 @@ public sealed class EndTransactionTests
     {
         await using var broker = await TestBroker.StartAsync();
         var sent = await TestProducer.SendHalfAsync(broker, "a");
-        Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Rollback))));
+        await TestProducer.EndAsync(broker, sent, Rollback).SucceedsAsync();
         Assert.Single(broker.Store.ReadAll(TopicNames.TransOpHalf));
         Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
     }
@@ -47,7 +46,7 @@ public sealed class EndTransactionTests
         await using var broker = await TestBroker.StartAsync();
         var sent = await TestProducer.SendHalfAsync(broker, "a");
         foreach (var end in new[] { Commit, Commit, Rollback })
-            Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, end))));
+            await TestProducer.EndAsync(broker, sent, end).SucceedsAsync();
 
         await broker.SentAsync("orders", "b");
         Assert.Equal(["a", "b"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
@@ -66,9 +65,9 @@ public sealed class EndTransactionTests
         if (restarts) await broker.DisposeAsync();
         await using var same = restarts ? await TestBroker.StartAsync(null, folder) : broker;
 
-        var commits = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestProducer.EndAsync(same, TestProducer.EndOf(sent, Commit))));
+        var commits = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestProducer.EndAsync(same, sent, Commit)));
 
-        Assert.All(commits, static commit => Assert.Equal((0, null), Code(commit)));
+        Assert.All(commits, static commit => Assert.Equal((0, null), commit.Outcome()));
         await same.SentAsync("orders", "b");
         Assert.Equal(["a", "b"], (await same.PulledAsync("orders")).Select(TestBroker.Text));
     }
@@ -77,10 +76,10 @@ public sealed class EndTransactionTests
     public async Task A_transaction_that_passes_on_the_properties_of_a_checked_message_is_one_of_its_own()
     {
         await using var broker = await TestBroker.StartAsync();
-        await TestProducer.EndAsync(broker, TestProducer.EndOf(await TestProducer.SendHalfAsync(broker, "a"), Commit));
+        await TestProducer.EndAsync(broker, await TestProducer.SendHalfAsync(broker, "a"), Commit);
 
         var next = await TestProducer.SendHalfAsync(broker, "b", 0, (MessageProperties.TransactionPreparedQueueOffset, "0"));
-        await TestProducer.EndAsync(broker, TestProducer.EndOf(next, Commit));
+        await TestProducer.EndAsync(broker, next, Commit);
 
         Assert.Equal(["a", "b"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
@@ -92,20 +91,15 @@ public sealed class EndTransactionTests
         var plain = await broker.SentAsync("orders", "plain");
         var sent = await TestProducer.SendHalfAsync(broker, "a");
         var right = TestProducer.EndOf(sent, Commit);
-        Assert.Equal((1, "The producer group wrong"), Code(await TestProducer.EndAsync(broker, right with { ProducerGroup = "others" })));
-        Assert.Equal(
-            (1, "The transaction state table offset wrong"),
-            Code(await TestProducer.EndAsync(broker, right with { TranStateTableOffset = 7 }))
-        );
-        Assert.Equal(
-            (1, "Find prepared transaction message failed"),
-            Code(await TestProducer.EndAsync(broker, right with { CommitLogOffset = 3 }))
-        );
-        Assert.Equal(
-            (1, "Find prepared transaction message failed"),
-            Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(plain, Commit)))
-        );
-        Assert.Equal((1, "commitOrRollback field wrong"), Code(await TestProducer.EndAsync(broker, right with { CommitOrRollback = 4 })));
+        (EndTransactionRequestHeader End, string Remark)[] refusals =
+        [
+            (right with { ProducerGroup = "others" }, "The producer group wrong"),
+            (right with { TranStateTableOffset = 7 }, "The transaction state table offset wrong"),
+            (right with { CommitLogOffset = 3 }, "Find prepared transaction message failed"),
+            (TestProducer.EndOf(plain, Commit), "Find prepared transaction message failed"),
+            (right with { CommitOrRollback = 4 }, "commitOrRollback field wrong"),
+        ];
+        foreach (var (end, remark) in refusals) Assert.Equal((1, remark), await TestProducer.EndAsync(broker, end).OutcomeAsync());
         Assert.Equal(1, broker.Store.QueueBounds("orders", 0).Max);
     }
 
@@ -118,7 +112,7 @@ public sealed class EndTransactionTests
             "a",
             properties: TestBroker.Properties(("TRAN_MSG", "true"), ("PGROUP", "producers"))
         );
-        Assert.Equal((ResponseCode.NoPermission, "the broker[127.0.0.1] sending transaction message is forbidden"), Code(response));
+        Assert.Equal((ResponseCode.NoPermission, "the broker[127.0.0.1] sending transaction message is forbidden"), response.Outcome());
     }
 
     [Fact]
@@ -126,7 +120,7 @@ public sealed class EndTransactionTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { Store = o.Store with { DelayLevelsMs = [50] } });
         var sent = await TestProducer.SendHalfAsync(broker, "a", 1, ("DELAY", "1"));
-        await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit));
+        await TestProducer.EndAsync(broker, sent, Commit);
         await broker.AdvanceAsync(ms: 50);
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders", queueId: 1))));
         Assert.Equal(1, broker.Store.QueueBounds(TopicNames.Schedule, 0).Max);
@@ -157,6 +151,4 @@ public sealed class EndTransactionTests
         var end = new EndTransactionRequestHeader { ProducerGroup = "producers", CommitOrRollback = Commit };
         Assert.Equal(ResponseCode.SlaveNotAvailable, (await TestProducer.EndAsync(broker, end)).Code);
     }
-
-    private static (int Code, string? Remark) Code(RemotingCommand response) => (response.Code, response.Remark);
 }

@@ -28,9 +28,9 @@ internal sealed class TestProducer : IRequestProcessor
 
     public int Code => RequestCode.CheckTransactionState;
 
-    public static async Task<TestProducer> ConnectAsync(TestBroker broker, string clientId = "p1")
+    public static async Task<TestProducer> ConnectAsync(TestBroker broker, int? answer = null, string clientId = "p1")
     {
-        var producer = new TestProducer(broker);
+        var producer = new TestProducer(broker) { Answer = answer };
         var heartbeat = new HeartbeatData { ClientId = clientId, Producers = ["producers"] };
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.HeartBeat, null, heartbeat.Encode(), producer.Client)).Code);
         return producer;
@@ -56,9 +56,8 @@ internal sealed class TestProducer : IRequestProcessor
             SysFlag = MessageSysFlag.TransactionPrepared,
             BornTimestamp = broker.NowMs,
         };
-        var response = await broker.SendAsync(header, System.Text.Encoding.UTF8.GetBytes(body));
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
-        Assert.True(RequestHeader.TryRead<SendMessageResponseHeader>(response.ExtFields, out var sent, out var problem), problem);
+        var response = await broker.SendAsync(header, System.Text.Encoding.UTF8.GetBytes(body)).SucceedsAsync();
+        var sent = response.Header<SendMessageResponseHeader>();
         return sent;
     }
 
@@ -75,7 +74,10 @@ internal sealed class TestProducer : IRequestProcessor
     }
 
     public static Task<RemotingCommand> EndAsync(TestBroker broker, EndTransactionRequestHeader header) =>
-        broker.InvokeAsync(RequestCode.EndTransaction, header.ToExtFields());
+        broker.InvokeAsync(RequestCode.EndTransaction, header);
+
+    public static Task<RemotingCommand> EndAsync(TestBroker broker, SendMessageResponseHeader sent, int commitOrRollback) =>
+        EndAsync(broker, EndOf(sent, commitOrRollback));
 
     public ValueTask<RemotingCommand?> ProcessAsync(
         RemotingConnection connection,
@@ -83,7 +85,7 @@ internal sealed class TestProducer : IRequestProcessor
         CancellationToken cancellationToken
     )
     {
-        Assert.True(RequestHeader.TryRead<CheckTransactionStateRequestHeader>(request.ExtFields, out var header, out var problem), problem);
+        var header = request.Header<CheckTransactionStateRequestHeader>();
         Assert.True(MessageRecordCodec.TryDecode(request.Body.Span, out var half));
         var decision = Answer;
         // A test that sees the effect of the answer also sees the question.

@@ -2,7 +2,6 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Store;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Transactions;
@@ -17,8 +16,7 @@ public sealed class TransactionCheckTests
     {
         await using var broker = await TestBroker.StartAsync(
             static o => o with { TransactionCheckInterval = TimeSpan.FromMilliseconds(40) });
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(broker, answer: Commit);
         var sent = await producer.SendHalfAsync("a", queueId: 3);
         // The broker's own timer starts this round.
         await broker.AdvanceAsync(ms: 6000);
@@ -27,13 +25,13 @@ public sealed class TransactionCheckTests
         Assert.True(producer.Asked.TryPeek(out var asked));
         Assert.Equal(
             ("orders", 3, "a", "1"),
-            (asked.Half.Topic, asked.Half.QueueId, TestBroker.Text(asked.Half), Property(asked.Half, "TRANSACTION_CHECK_TIMES"))
+            (asked.Half.Topic, asked.Half.QueueId, TestBroker.Text(asked.Half), asked.Half.Property("TRANSACTION_CHECK_TIMES"))
         );
         Assert.Equal(("uniq-a", "uniq-a"), (asked.Header.MsgId, asked.Header.TransactionId));
         Assert.Equal(MessageId.Create(broker.Node.Address.Host, asked.Header.CommitLogOffset), asked.Header.OffsetMsgId);
 
         // The producer's own commit of the first half message crosses with its answer: it comes once all the same.
-        await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit));
+        await TestProducer.EndAsync(broker, sent, Commit);
         await SettledAsync(broker);
         Assert.Equal(1, broker.Store.QueueBounds("orders", 3).Max);
     }
@@ -42,13 +40,11 @@ public sealed class TransactionCheckTests
     public async Task A_producer_is_asked_only_about_what_its_answer_will_find()
     {
         var device = new GatedDevice();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } }, device: device);
+        await using var broker = await TestBroker.StartAsync(TestBroker.WithSyncFlush, device: device);
         await broker.CreateTopicAsync("orders");
         await TestProducer.SendHalfAsync(broker, "a");
         device.Block();
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(broker, answer: Commit);
         var round = broker.CheckTransactionsAsync();
         await Eventually.TrueAsync("the half message's copy to be flushed", () => device.Waiting > 0);
         await broker.InvokeAsync(
@@ -67,8 +63,7 @@ public sealed class TransactionCheckTests
     public async Task A_rollback_as_answer_ends_the_asking()
     {
         await using var broker = await TestBroker.StartAsync();
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = Rollback;
+        var producer = await TestProducer.ConnectAsync(broker, answer: Rollback);
         await producer.SendHalfAsync("a");
         await broker.CheckTransactionsAsync();
         await EndedAsync(broker, 1);
@@ -89,17 +84,13 @@ public sealed class TransactionCheckTests
         var given = Assert.Single(await broker.ArrivedAsync(TopicNames.TransCheckMaxTime, 1));
         Assert.Equal(
             ("3", "orders", "1"),
-            (Property(given, "TRANSACTION_CHECK_TIMES"), Property(given, "REAL_TOPIC"), Property(given, "REAL_QID"))
+            (given.Property("TRANSACTION_CHECK_TIMES"), given.Property("REAL_TOPIC"), given.Property("REAL_QID"))
         );
-        Assert.Equal(["1", "2", "3"], producer.Asked.Select(static a => Property(a.Half, "TRANSACTION_CHECK_TIMES")));
+        Assert.Equal(["1", "2", "3"], producer.Asked.Select(static a => a.Half.Property("TRANSACTION_CHECK_TIMES")));
 
         producer.Answer = Commit;
         var id = MessageId.Create(broker.Node.Address.Host, given.PhysicalOffset);
-        var response = await broker.InvokeAsync(
-            RequestCode.ResumeCheckHalfMessage,
-            new ResumeCheckHalfMessageRequestHeader(id).ToExtFields()
-        );
-        Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        await broker.InvokeAsync(RequestCode.ResumeCheckHalfMessage, new ResumeCheckHalfMessageRequestHeader(id)).SucceedsAsync();
         await broker.CheckTransactionsAsync();
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1))));
     }
@@ -110,19 +101,13 @@ public sealed class TransactionCheckTests
     public async Task Only_a_message_that_is_there_can_be_resumed(string id)
     {
         await using var broker = await TestBroker.StartAsync();
-        var response = await broker.InvokeAsync(
-            RequestCode.ResumeCheckHalfMessage,
-            new ResumeCheckHalfMessageRequestHeader(id).ToExtFields()
-        );
+        var response = await broker.InvokeAsync(RequestCode.ResumeCheckHalfMessage, new ResumeCheckHalfMessageRequestHeader(id));
         Assert.Equal(ResponseCode.SystemError, response.Code);
         var plain = await broker.SentAsync("orders", "plain");
-        response = await broker.InvokeAsync(
-            RequestCode.ResumeCheckHalfMessage,
-            new ResumeCheckHalfMessageRequestHeader(plain.MsgId).ToExtFields()
-        );
+        response = await broker.InvokeAsync(RequestCode.ResumeCheckHalfMessage, new ResumeCheckHalfMessageRequestHeader(plain.MsgId));
         Assert.Equal(
             (ResponseCode.SystemError, "Put message back to RMQ_SYS_TRANS_HALF_TOPIC failed: the message in orders is no half message"),
-            (response.Code, response.Remark)
+            response.Outcome()
         );
     }
 
@@ -130,11 +115,10 @@ public sealed class TransactionCheckTests
     public async Task An_immune_transaction_is_not_asked_about_and_its_end_counts_though_its_half_message_was_moved()
     {
         await using var broker = await TestBroker.StartAsync();
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(broker, answer: Commit);
         var immune = await producer.SendHalfAsync("immune", 0, ("CHECK_IMMUNITY_TIME_IN_SECONDS", "3600"));
         await CopyAsync(broker, times: 2);
-        Assert.Equal(0, (await TestProducer.EndAsync(broker, TestProducer.EndOf(immune, Commit))).Code);
+        Assert.Equal(0, (await TestProducer.EndAsync(broker, immune, Commit)).Code);
         await EndedAsync(broker, 1);
         await SettledAsync(broker);
         Assert.Equal(["immune"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
@@ -154,8 +138,7 @@ public sealed class TransactionCheckTests
     public async Task Waiting_for_an_immune_transaction_does_not_use_up_its_checks()
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { TransactionCheckMax = 10 });
-        var producer = await TestProducer.ConnectAsync(broker);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(broker, answer: Commit);
         await producer.SendHalfAsync("a", 0, ("CHECK_IMMUNITY_TIME_IN_SECONDS", "330"));
         await CopyAsync(broker, times: 11);
         Assert.Empty(producer.Asked);
@@ -170,12 +153,11 @@ public sealed class TransactionCheckTests
     {
         await using var broker = await TestBroker.StartAsync();
         using var metrics = new Stats.MetricsListener(broker);
-        var first = await TestProducer.ConnectAsync(broker, "p1");
+        var first = await TestProducer.ConnectAsync(broker);
         await first.SendHalfAsync("a");
         first.Client.CloseConnection(broker.Address);
         await Eventually.TrueAsync("the broker to lose the sender", () => metrics.Read("producer_connections") is null or 0);
-        var second = await TestProducer.ConnectAsync(broker, "p2");
-        second.Answer = Commit;
+        await TestProducer.ConnectAsync(broker, answer: Commit, "p2");
         await broker.CheckTransactionsAsync();
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
     }
@@ -192,14 +174,13 @@ public sealed class TransactionCheckTests
             var done = await TestProducer.SendHalfAsync(broker, "done");
             open = await TestProducer.SendHalfAsync(broker, "open");
             var back = await TestProducer.SendHalfAsync(broker, "back");
-            await TestProducer.EndAsync(broker, TestProducer.EndOf(done, Commit));
-            await TestProducer.EndAsync(broker, TestProducer.EndOf(back, Rollback));
+            await TestProducer.EndAsync(broker, done, Commit);
+            await TestProducer.EndAsync(broker, back, Rollback);
         }
 
         if (!keepOffsets) File.Delete(folder["store/config/consumerOffset.json"]);
         await using var again = await TestBroker.StartAsync(folder: folder);
-        var producer = await TestProducer.ConnectAsync(again);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(again, answer: Commit);
         await again.CheckTransactionsAsync();
         await EndedAsync(again, 3);
         await SettledAsync(again);
@@ -218,8 +199,7 @@ public sealed class TransactionCheckTests
         }
 
         await using var again = await TestBroker.StartAsync(folder: folder);
-        var producer = await TestProducer.ConnectAsync(again);
-        producer.Answer = Commit;
+        var producer = await TestProducer.ConnectAsync(again, answer: Commit);
         await producer.SendHalfAsync("a");
         await again.CheckTransactionsAsync();
         Assert.Single(await again.ArrivedAsync("orders", 1));
@@ -246,6 +226,4 @@ public sealed class TransactionCheckTests
                 && offsets.Query("CID_RMQ_SYS_TRANS", TopicNames.TransOpHalf, 0)
                     == broker.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max;
         });
-
-    private static string? Property(MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
 }

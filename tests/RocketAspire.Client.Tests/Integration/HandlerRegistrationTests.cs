@@ -7,23 +7,22 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
 
-public sealed class HandlerRegistrationTests
+public sealed class HandlerRegistrationTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task One_line_subscribes_to_tags_of_a_topic_and_to_nothing_else()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (topic, other) = (await cluster.TopicAsync(1), await cluster.TopicAsync(1));
-        await using var app = new TestApplication(cluster.NameServers);
+        var (topic, other) = (await Cluster.TopicAsync(1), await Cluster.TopicAsync(1));
+        await using var app = new TestApplication(Cluster.NameServers);
         app.Builder.Configuration["Aspire:RocketMQ:Client:Subscriptions:0:Topic"] = other;
         app.Builder.AddRocketMQConsumer<Handler, int>(
             "rocketmq", group: "parcels", topic: topic, tags: "paid || gift", configureOptions: Quick);
-        await SendAsync(cluster, other, "9");
-        await SendAsync(cluster, topic, "1:open", "2:paid", "x:paid", "3:gift");
+        await SendAsync(Cluster, other, "9");
+        await SendAsync(Cluster, topic, "1:open", "2:paid", "x:paid", "3:gift");
         await app.StartAsync();
 
-        var dead = Assert.Single(await cluster.ReadAsync(TopicNames.Dlq("parcels"), 1));
-        await ConsumedAsync(cluster, topic, 4);
+        var dead = Assert.Single(await Cluster.ReadAsync(TopicNames.Dlq("parcels"), 1));
+        await ConsumedAsync(Cluster, topic, 4);
         Assert.Equal(["2", "3"], app.Seen.Select(Received.Text).Order());
         Assert.StartsWith("the body can't be read as Int32: ", dead.DeadLetterReason);
     }
@@ -43,17 +42,16 @@ public sealed class HandlerRegistrationTests
     [InlineData(5, 5)]
     public async Task A_batch_has_up_to_32_messages_unless_the_options_say_otherwise(int? size, int largest)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var app = new TestApplication(cluster.NameServers);
+        var topic = await Cluster.TopicAsync(1);
+        await using var app = new TestApplication(Cluster.NameServers);
         var sizes = new ConcurrentQueue<int>();
         app.Builder.Services.AddSingleton(sizes).AddRocketMQBatchConsumer<Sizes>(
             app.Builder.Configuration, "rocketmq", "parcels", topic,
             configureOptions: (services, options) => Quick(services, options) with { ConsumeBatchSize = size ?? options.ConsumeBatchSize });
-        await SendAsync(cluster, topic, [.. Enumerable.Repeat("1", 70)]);
+        await SendAsync(Cluster, topic, [.. Enumerable.Repeat("1", 70)]);
         await app.StartAsync();
 
-        await ConsumedAsync(cluster, topic, 70);
+        await ConsumedAsync(Cluster, topic, 70);
         Assert.Equal((70, largest), (sizes.Sum(), sizes.Max()));
     }
 
@@ -64,17 +62,16 @@ public sealed class HandlerRegistrationTests
     [InlineData(false, "x", "")]
     public async Task Only_the_unreadable_message_of_a_batch_becomes_a_dead_letter(bool orderly, string sent, string handled)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await using var app = new TestApplication(cluster.NameServers);
+        var topic = await Cluster.TopicAsync(1);
+        await using var app = new TestApplication(Cluster.NameServers);
         app.Builder.AddRocketMQBatchConsumer<Handler, int>(
             "rocketmq", "parcels", topic, "*", settings => settings.Orderly = orderly, Quick);
-        await SendAsync(cluster, topic, sent.Split(' '));
+        await SendAsync(Cluster, topic, sent.Split(' '));
         await app.StartAsync();
 
-        await ConsumedAsync(cluster, topic, sent.Split(' ').Length);
+        await ConsumedAsync(Cluster, topic, sent.Split(' ').Length);
         await Eventually.TrueAsync("the readable messages", () => string.Join(' ', app.Seen.Select(Received.Text).Order()) == handled);
-        var dead = Assert.Single(await cluster.ReadAsync(TopicNames.Dlq("parcels"), 1));
+        var dead = Assert.Single(await Cluster.ReadAsync(TopicNames.Dlq("parcels"), 1));
         Assert.Equal(("x", topic, 1), (Received.Text(dead), dead.OriginalTopic, dead.ReconsumeTimes));
         Assert.StartsWith("the body can't be read as Int32: ", dead.DeadLetterReason);
     }

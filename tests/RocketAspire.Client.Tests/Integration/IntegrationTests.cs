@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -136,27 +134,20 @@ public sealed class IntegrationTests
     [Fact]
     public async Task A_consumer_waits_for_a_cluster_that_is_not_there_yet_and_stops_while_it_waits()
     {
-        var builder = NewBuilder(
-            ("ConnectionStrings:rocketmq", $"127.0.0.1:{FreePorts.Next()}"),
-            ("Aspire:RocketMQ:Client:RequestTimeout", "00:00:01")
-        );
-        builder.Services.AddSingleton<Inbox>();
-        builder.AddRocketMQConsumer<InboxHandler>("rocketmq", settings =>
-        {
-            settings.Group = "early";
-            settings.Subscriptions.Add(new() { Topic = "Orders" });
-        });
-        using var host = builder.Build();
-        await host.StartAsync(Ct);
-        await host.StopAsync(Ct).SoonAsync();
+        var app = new TestApplication(StubCluster.UnusedAddress());
+        app.Builder.Configuration["Aspire:RocketMQ:Client:RequestTimeout"] = "00:00:01";
+        app.AddConsumer("early", "Orders");
+        await app.StartAsync();
+
+        await app.DisposeAsync().AsTask().SoonAsync();
     }
 
     [Fact]
     public async Task A_consumer_without_group_or_subscription_ends_the_application_with_the_reason()
     {
         var builder = NewBuilder(("ConnectionStrings:rocketmq", "127.0.0.1:1"));
-        builder.Services.AddSingleton<Inbox>();
-        builder.AddRocketMQConsumer<InboxHandler>("rocketmq", settings => settings.Group = "lost");
+        builder.Services.AddSingleton(new TaskCompletionSource());
+        builder.AddRocketMQConsumer<HangingHandler>("rocketmq", settings => settings.Group = "lost");
         using var host = builder.Build();
         var e = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Ct));
         Assert.Contains("needs a subscription", e.Message, StringComparison.Ordinal);
@@ -212,23 +203,6 @@ public sealed class IntegrationTests
         {
             await never.Task;
             return ConsumeResult.Success;
-        }
-    }
-
-    private sealed class Inbox
-    {
-        public ConcurrentQueue<string> Bodies { get; } = [];
-
-        public ConcurrentDictionary<InboxHandler, bool> Handlers { get; } = [];
-    }
-
-    private sealed class InboxHandler(Inbox inbox) : IRocketMQMessageHandler
-    {
-        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
-        {
-            inbox.Handlers[this] = true;
-            inbox.Bodies.Enqueue(Encoding.UTF8.GetString(message.Body.Span));
-            return new(ConsumeResult.Success);
         }
     }
 }

@@ -9,16 +9,13 @@ namespace RocketAspire.Client.Tests.Integration;
 /// <summary>Applications that register services without a host's builder, with payloads, and what their clients share.</summary>
 public sealed class ServiceCollectionTests : OnEmbeddedCluster
 {
+    private readonly ConcurrentQueue<Order> _orders = [];
+
     [Fact]
     public async Task A_service_collection_gets_producer_and_handlers_of_payloads_that_share_their_connections()
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        var configuration = Configuration(Cluster);
-        var services = new ServiceCollection().AddLogging().AddSingleton<Orders>();
-        services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
-        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "parcels"));
-        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "invoices"));
-        await using var provider = services.BuildServiceProvider();
+        await using var provider = ShopWithTwoGroups(topic);
         var hosted = provider.GetServices<IHostedService>().ToList();
         foreach (var service in hosted) await service.StartAsync(Ct);
 
@@ -26,9 +23,8 @@ public sealed class ServiceCollectionTests : OnEmbeddedCluster
         await producer.SendAsync(RocketMQMessage.Of(topic, new Order(1, "lamp")), Ct);
         await producer.SendAsync(new RocketMQMessage(topic, "no order"u8.ToArray()), Ct);
         await producer.SendAsync(RocketMQMessage.Of(topic, new Order(2, "vase")), Ct);
-        var orders = provider.GetRequiredService<Orders>();
-        await Eventually.TrueAsync("both orders in both groups", () => orders.Seen.Count == 4);
-        Assert.Equal([1, 1, 2, 2], orders.Seen.Select(static order => order.Number).Order());
+        await Eventually.TrueAsync("both orders in both groups", () => _orders.Count == 4);
+        Assert.Equal([1, 1, 2, 2], _orders.Select(static order => order.Number).Order());
 
         var client = Assert.IsType<RocketMQProducer>(producer).Client.ClientId;
         foreach (var group in (string[])["parcels", "invoices"])
@@ -72,17 +68,13 @@ public sealed class ServiceCollectionTests : OnEmbeddedCluster
         var producing = settings.Apply(new RocketMQProducerOptions { Group = "library" });
         await using var client = producing.CreateClient();
         await using var producer = await RocketMQProducer.StartAsync(producing with { Client = client }, Ct);
-        var received = new TaskCompletionSource<string>();
         await using var consumer = await RocketMQConsumer.StartAsync(
             settings.Apply(new RocketMQConsumerOptions { Group = "readers", Subscriptions = [topic] }) with { Client = client },
-            (message, _) =>
-            {
-                received.TrySetResult(message.Read<string>());
-                return ValueTask.FromResult(ConsumeResult.Success);
-            },
+            Received.HandleAsync,
             Ct);
         await producer.SendAsync(RocketMQMessage.Of(topic, "lamp"), Ct);
-        Assert.Equal("lamp", await received.Task.SoonAsync());
+        await Received.HasAsync(1);
+        Assert.Equal("lamp", Received.Messages.First().Read<string>());
 
         var unknown = new RocketMQClientSettings();
         unknown.ReadFrom(Configuration(Cluster), "rabbitmq");
@@ -97,29 +89,33 @@ public sealed class ServiceCollectionTests : OnEmbeddedCluster
     public async Task A_service_pauses_a_group_before_its_consumer_has_joined_and_resumes_it()
     {
         var topic = await Cluster.TopicAsync(queues: 1);
-        var configuration = Configuration(Cluster);
-        var services = new ServiceCollection().AddLogging().AddSingleton<Orders>();
-        services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
-        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "parcels"));
-        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "invoices"));
-        await using var provider = services.BuildServiceProvider();
+        await using var provider = ShopWithTwoGroups(topic);
         var consumers = provider.GetRequiredService<IRocketMQConsumers>();
         consumers.Pause("parcels");
         await provider.GetRequiredService<IRocketMQProducer>().SendAsync(RocketMQMessage.Of(topic, new Order(1, "lamp")), Ct);
         var hosted = provider.GetServices<IHostedService>().ToList();
         foreach (var service in hosted) await service.StartAsync(Ct);
 
-        var orders = provider.GetRequiredService<Orders>();
-        await Eventually.TrueAsync("the other group to have it", () => orders.Seen.Count == 1 && consumers.Running.Count == 2);
+        await Eventually.TrueAsync("the other group to have it", () => _orders.Count == 1 && consumers.Running.Count == 2);
         var parcels = consumers.Running.Single(static consumer => consumer.Group == "parcels");
         await parcels.WaitUntilAssignedAsync(Ct);
         Assert.True(parcels.IsPaused);
-        Assert.Single(orders.Seen);
+        Assert.Single(_orders);
 
         consumers.Resume("parcels");
-        await Eventually.TrueAsync("both groups to have it", () => orders.Seen.Count == 2);
+        await Eventually.TrueAsync("both groups to have it", () => _orders.Count == 2);
         foreach (var service in hosted) await service.StopAsync(Ct);
         Assert.Empty(consumers.Running);
+    }
+
+    private ServiceProvider ShopWithTwoGroups(string topic)
+    {
+        var configuration = Configuration(Cluster);
+        var services = new ServiceCollection().AddLogging().AddSingleton(_orders);
+        services.AddRocketMQProducer(configuration, "rocketmq", static settings => settings.Group = "shop");
+        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "parcels"));
+        services.AddRocketMQConsumer<OrderHandler, Order>(configuration, "rocketmq", Consume(topic, "invoices"));
+        return services.BuildServiceProvider();
     }
 
     private static IConfiguration Configuration(EmbeddedCluster cluster) =>
@@ -137,16 +133,11 @@ public sealed class ServiceCollectionTests : OnEmbeddedCluster
 
     private sealed record Order(int Number, string Item);
 
-    private sealed class Orders
-    {
-        public ConcurrentQueue<Order> Seen { get; } = [];
-    }
-
-    private sealed class OrderHandler(Orders orders) : IRocketMQMessageHandler<Order>
+    private sealed class OrderHandler(ConcurrentQueue<Order> orders) : IRocketMQMessageHandler<Order>
     {
         public ValueTask<ConsumeResult> HandleAsync(Order payload, RocketMQReceivedMessage message, CancellationToken cancellationToken)
         {
-            orders.Seen.Enqueue(payload);
+            orders.Enqueue(payload);
             return ValueTask.FromResult(ConsumeResult.Success);
         }
     }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Text;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -100,11 +99,7 @@ public sealed class SpanAttributeTests
         await using var stubs = new StubCluster();
         var codes = new Queue<int>([ResponseCode.SystemError, ResponseCode.SystemError, ResponseCode.MessageIllegal]);
         var broker = await stubs.ServeAsync((RequestCode.SendMessageV2, request => request.CreateResponse(codes.Dequeue(), "no way")));
-        var route = Encoding.UTF8.GetBytes($$$"""
-            {"brokerDatas":[{"cluster":"c","brokerName":"a","brokerAddrs":{"0":"{{{broker}}}"}}],
-             "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":1,"writeQueueNums":1}]}
-            """);
-        var server = await stubs.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route)));
+        var server = await stubs.ServeRoutesAsync(() => StubAnswers.Route(queues: 1, ("a", new() { [0] = broker })));
         using var spans = new SampledSpans();
         await using var producer = await RocketMQProducer.StartAsync(
             new() { NameServers = server, Group = "shop", SendTimeout = Eventually.Limit }, Ct);

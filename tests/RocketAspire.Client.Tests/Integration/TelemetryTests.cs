@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using OpenTelemetry;
@@ -17,16 +18,16 @@ public sealed class TelemetryTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync();
-        var spans = new List<Activity>();
+        var spans = new EndedSpans();
         using var tracing = Sdk.CreateTracerProviderBuilder()
             .AddSource(ClientTelemetry.Name, BrokerTelemetry.Name)
-            .AddInMemoryExporter(new Locked(spans))
+            .AddProcessor(spans)
             .Build();
         await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = cluster.NameServers, Group = "p" }, Ct);
         await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()) { Tag = "t", Keys = ["k"] }, Ct);
-        await using var consumer = await ConsumeAsync(cluster, topic);
+        await using var consumer = await ConsumeAsync(Watcher(cluster, topic));
         Activity[] ours = [];
-        await Eventually.TrueAsync("the three spans", () => (ours = Ours(spans, topic)).Length >= 3);
+        await Eventually.TrueAsync("the three spans", () => (ours = spans.Of(topic)).Length >= 3);
         var send = ours.Single(a => a.Kind == ActivityKind.Producer);
         var store = ours.Single(a => a.Kind == ActivityKind.Server);
         var process = ours.Single(a => a.Kind == ActivityKind.Consumer);
@@ -51,22 +52,14 @@ public sealed class TelemetryTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync();
-        var spans = new List<Activity>();
+        var spans = new EndedSpans();
         using var tracing = Sdk.CreateTracerProviderBuilder()
             .AddSource(ClientTelemetry.Name, "Caller")
-            .AddInMemoryExporter(new Locked(spans))
+            .AddProcessor(spans)
             .Build();
         using var source = new ActivitySource("Caller");
         await using var producer = await RocketMQProducer.StartAsync(
-            new()
-            {
-                NameServers = cluster.NameServers,
-                Group = "p",
-                MaxRetries = 0,
-                RequestTimeout = Eventually.Limit,
-            },
-            Ct
-        );
+            cluster.Producer("p") with { MaxRetries = 0, RequestTimeout = Eventually.Limit }, Ct);
         ActivityTraceId caller;
         using (var span = source.StartActivity("order"))
         {
@@ -74,13 +67,13 @@ public sealed class TelemetryTests
             await producer.SendBatchAsync([new RocketMQMessage(topic, "1"u8.ToArray()), new RocketMQMessage(topic, "2"u8.ToArray())], Ct);
         }
 
-        await using (var consumer = await ConsumeAsync(cluster, topic))
-            await Eventually.TrueAsync("both to be processed", () => Ours(spans, topic).Count(a => a.Kind == ActivityKind.Consumer) == 2);
+        await using (var consumer = await ConsumeAsync(Watcher(cluster, topic)))
+            await Eventually.TrueAsync("both to be processed", () => spans.Of(topic).Count(a => a.Kind == ActivityKind.Consumer) == 2);
 
-        Assert.All(Ours(spans, topic), a => Assert.Equal(caller, a.TraceId));
+        Assert.All(spans.Of(topic), a => Assert.Equal(caller, a.TraceId));
         await cluster.StopBrokerAsync("broker-a");
         await Assert.ThrowsAsync<RocketMQSendException>(() => producer.SendAsync(new RocketMQMessage(topic, "3"u8.ToArray()), Ct).AsTask());
-        var failed = Ours(spans, topic).Single(a => a.Status == ActivityStatusCode.Error);
+        var failed = spans.Of(topic).Single(a => a.Status == ActivityStatusCode.Error);
         Assert.EndsWith(nameof(RocketMQSendException), (string?)failed.GetTagItem("error.type"), StringComparison.Ordinal);
     }
 
@@ -96,15 +89,8 @@ public sealed class TelemetryTests
         var hold = new TaskCompletionSource();
         var handled = 0;
         await using var consumer = await RocketMQConsumer.StartAsync(
-            new()
-            {
-                NameServers = cluster.NameServers,
-                Group = "watchers",
-                // On a busy machine, a retry would arrive before the test has counted.
-                MaxReconsumeTimes = 0,
-                Subscriptions = [topic],
-                ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-            },
+            // On a busy machine, a retry would arrive before the test has counted.
+            Watcher(cluster, topic) with { MaxReconsumeTimes = 0 },
             async (message, token) =>
             {
                 if (Interlocked.Increment(ref handled) == 1) throw new InvalidOperationException("once");
@@ -147,43 +133,15 @@ public sealed class TelemetryTests
         await using var cluster = await EmbeddedCluster.StartWithAsync("traceTopicEnable=true");
         var topic = await cluster.TopicAsync();
         string id;
-        await using (
-            var producer = await RocketMQProducer.StartAsync(
-                new()
-                {
-                    NameServers = cluster.NameServers,
-                    Group = "p",
-                    EnableMessageTrace = true,
-                },
-                Ct
-            )
-        )
+        await using (var producer = await RocketMQProducer.StartAsync(cluster.Producer("p") with { EnableMessageTrace = true }, Ct))
         {
             id = (await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()) { Tag = "t", Keys = ["k"] }, Ct)).MessageId;
         }
 
-        var done = new TaskCompletionSource();
-        await using (
-            var consumer = await RocketMQConsumer.StartAsync(
-                new()
-                {
-                    NameServers = cluster.NameServers,
-                    Group = "watchers",
-                    Subscriptions = [topic],
-                    ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-                    EnableMessageTrace = true,
-                },
-                (_, _) =>
-                {
-                    done.TrySetResult();
-                    return new(ConsumeResult.Success);
-                },
-                Ct
-            )
-        )
-        {
-            await done.Task.SoonAsync();
-        }
+        var received = new Received();
+        var watcher = Watcher(cluster, topic) with { EnableMessageTrace = true };
+        await using (await RocketMQConsumer.StartAsync(watcher, received.HandleAsync, Ct))
+            await received.HasAsync(1);
 
         List<string[]> lines = [];
         await Eventually.TrueAsync("the three entries", async () =>
@@ -218,10 +176,8 @@ public sealed class TelemetryTests
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("traceTopicEnable=true");
         var topic = await cluster.TopicAsync();
-        var options = new RocketMQProducerOptions
+        var options = cluster.Producer("p") with
         {
-            NameServers = cluster.NameServers,
-            Group = "p",
             EnableMessageTrace = true,
             TransactionChecker = static (_, _) => new(TransactionState.Commit),
         };
@@ -252,18 +208,7 @@ public sealed class TelemetryTests
         await using var cluster = await EmbeddedCluster.StartWithAsync("traceTopicEnable=true");
         var topic = await cluster.TopicAsync();
         await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = cluster.NameServers, Group = "p" }, Ct);
-        await using var consumer = await RocketMQConsumer.StartAsync(
-            new()
-            {
-                NameServers = cluster.NameServers,
-                Group = "watchers",
-                Subscriptions = [topic],
-                ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-                EnableMessageTrace = true,
-            },
-            static (_, _) => new(ConsumeResult.Success),
-            Ct
-        );
+        await using var consumer = await ConsumeAsync(Watcher(cluster, topic) with { EnableMessageTrace = true });
         var id = (await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct)).MessageId;
 
         string? line = null;
@@ -278,46 +223,23 @@ public sealed class TelemetryTests
         Assert.EndsWith("\u00010\u0001null", line, StringComparison.Ordinal);
     }
 
-    private static ValueTask<RocketMQConsumer> ConsumeAsync(EmbeddedCluster cluster, string topic) =>
-        RocketMQConsumer.StartAsync(
-            new()
-            {
-                NameServers = cluster.NameServers,
-                Group = "watchers",
-                Subscriptions = [topic],
-                ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-            },
-            static (_, _) => new(ConsumeResult.Success),
-            Ct
-        );
-
-    private static Activity[] Ours(List<Activity> spans, string topic)
+    private static RocketMQConsumerOptions Watcher(EmbeddedCluster cluster, string topic) => new()
     {
-        lock (spans) return [.. spans.Where(a => (string?)a.GetTagItem("messaging.destination.name") == topic)];
-    }
+        NameServers = cluster.NameServers,
+        Group = "watchers",
+        Subscriptions = [topic],
+        ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
+    };
 
-    /// <summary>Spans end on many threads.</summary>
-    private sealed class Locked(List<Activity> spans) : ICollection<Activity>
+    private static ValueTask<RocketMQConsumer> ConsumeAsync(RocketMQConsumerOptions options) =>
+        RocketMQConsumer.StartAsync(options, new Received().HandleAsync, Ct);
+
+    private sealed class EndedSpans : BaseProcessor<Activity>
     {
-        public int Count => spans.Count;
+        private readonly ConcurrentQueue<Activity> _spans = [];
 
-        public bool IsReadOnly => false;
+        public Activity[] Of(string topic) => [.. _spans.Where(a => (string?)a.GetTagItem("messaging.destination.name") == topic)];
 
-        public void Add(Activity item)
-        {
-            lock (spans) spans.Add(item);
-        }
-
-        public void Clear() => throw new NotSupportedException();
-
-        public bool Contains(Activity item) => throw new NotSupportedException();
-
-        public void CopyTo(Activity[] array, int arrayIndex) => throw new NotSupportedException();
-
-        public bool Remove(Activity item) => throw new NotSupportedException();
-
-        public IEnumerator<Activity> GetEnumerator() => throw new NotSupportedException();
-
-        System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => throw new NotSupportedException();
+        public override void OnEnd(Activity data) => _spans.Enqueue(data);
     }
 }

@@ -10,20 +10,19 @@ namespace RocketAspire.Client.Tests.OnApache;
 /// <summary>
 /// Combined messages meet the same checks, timeouts and errors as single ones, also where Apache treats a batch differently.
 /// </summary>
-public sealed class CombinedSendChecksTests : IAsyncLifetime
+public sealed class CombinedSendChecksTests : OnScriptedCluster
 {
     private const int Burst = 400;
 
     private static readonly RocketMQMessage Message = new(ScriptedCluster.Topic, "x"u8.ToArray());
 
     private readonly ConcurrentQueue<Send> _sends = [];
-    private ScriptedCluster _cluster = null!;
     private Func<Send, ValueTask<(int Code, string? Remark)>> _answer = static _ => new((ResponseCode.Success, null));
 
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        _cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
-        _cluster["broker-a"].Script = async (_, request, work) =>
+        await base.InitializeAsync();
+        Broker.Script = async (_, request, work) =>
         {
             if (request.Code != RequestCode.SendMessageV2) return await work();
             var isBatch = request.ExtFields.GetBoolean("m", false);
@@ -36,8 +35,6 @@ public sealed class CombinedSendChecksTests : IAsyncLifetime
             return answer;
         };
     }
-
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task No_message_waits_for_the_answers_of_a_slow_broker()
@@ -129,7 +126,7 @@ public sealed class CombinedSendChecksTests : IAsyncLifetime
 
     private async Task<RocketMQProducer> StartAsync(RocketMQMessage first, string? instance = null)
     {
-        var options = _cluster.Producer() with
+        var options = Cluster.Producer() with
         {
             Credentials = new("an-account", "its secret"),
             MaxRetries = 0,

@@ -47,9 +47,7 @@ public sealed class RefusedQuestionTests
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a", "broker-b");
         var (added, failing) = (cluster["broker-a"], cluster["broker-b"]);
         added.Content.Store(0, "earlier");
-        await using var connection = RocketMQConnection.Create(cluster.NameServers);
-        if (hasProgress)
-            await new RocketMQAdmin(connection).Groups.SetOffsetAsync(failing.Address, ScriptedCluster.Topic, 0, "consumers", 0, Ct);
+        if (hasProgress) failing.Content.SetProgress("consumers", 0, 0);
         var isBack = false;
         failing.Script = (_, request, work) =>
             IsQuery(request) && !Volatile.Read(ref isBack) ? new(request.CreateResponse(ResponseCode.SystemBusy)) : work();

@@ -7,7 +7,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>What the admin makes of the answers that Apache RocketMQ 5.5.0 gives about Lite groups and long group names.</summary>
-public sealed class ApacheGroupTests
+public sealed class ApacheGroupTests : OnEmbeddedCluster
 {
     private readonly ConcurrentQueue<int> _codes = new();
 
@@ -18,8 +18,7 @@ public sealed class ApacheGroupTests
     [InlineData("backlog", true, 49, 1798577211035)]
     public async Task The_backlog_of_a_Lite_group_is_that_of_mqadmin(string info, bool isConnected, long backlog, long oldestAt)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var admin = await AdminAsync(cluster, info, isConnected);
+        var admin = await AdminAsync(info, isConnected);
         var groups = admin.Groups;
 
         var all = await groups.GetAllProgressAsync((await admin.Brokers.ListAsync(Ct))[0].Address, Ct);
@@ -35,8 +34,7 @@ public sealed class ApacheGroupTests
     [Fact]
     public async Task Another_group_keeps_its_queues_and_gets_no_request_that_would_create_it()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var admin = await AdminAsync(cluster, "no-backlog");
+        var admin = await AdminAsync("no-backlog");
 
         Assert.Equal(133, (await admin.Groups.GetProgressAsync("other", "Chats", Ct)).Backlog);
         Assert.DoesNotContain(RequestCode.GetLiteGroupInfo, _codes);
@@ -45,8 +43,7 @@ public sealed class ApacheGroupTests
     [Fact]
     public async Task An_account_that_may_not_list_the_Lite_groups_gets_the_rows_of_the_Lite_topics_without_their_parent()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var admin = await AdminAsync(cluster, info: null);
+        var admin = await AdminAsync(info: null);
 
         var progress = await admin.Groups.GetProgressAsync("lite1", null, Ct);
 
@@ -56,8 +53,7 @@ public sealed class ApacheGroupTests
     [Fact]
     public async Task The_reset_of_a_Lite_group_is_refused_before_it_reaches_a_broker()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var admin = await AdminAsync(cluster, "no-backlog");
+        var admin = await AdminAsync("no-backlog");
 
         await Assert.ThrowsAsync<RocketMQNotSupportedException>(() => admin.Groups.ResetOffsetsAsync("Chats", "lite1", null, true, Ct));
 
@@ -82,12 +78,12 @@ public sealed class ApacheGroupTests
     }
 
     /// <param name="info">The name of the answer about the group's Lite topics; null: the account may not ask about Lite groups.</param>
-    private async Task<RocketMQAdmin> AdminAsync(EmbeddedCluster cluster, string? info, bool isConnected = false)
+    private async Task<RocketMQAdmin> AdminAsync( string? info, bool isConnected = false)
     {
-        await cluster.TopicAsync(4, "Chats", "LITE");
+        await Cluster.TopicAsync(4, "Chats", "LITE");
         var bound = new SubscriptionGroupConfig { GroupName = "lite1", Attributes = new() { ["+lite.bind.topic"] = "Chats" } };
-        await cluster.Admin.Groups.CreateOrUpdateAsync(bound, cancellationToken: Ct);
-        var apache = await cluster.AsApacheAsync(request =>
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(bound, cancellationToken: Ct);
+        var apache = await Cluster.AsApacheAsync(request =>
         {
             _codes.Enqueue(request.Code);
             return request.Code switch
@@ -101,7 +97,7 @@ public sealed class ApacheGroupTests
                 _ => null,
             };
         });
-        return new(cluster.Own(new RocketMQConnection(new() { NameServers = [apache], RequestTimeout = Eventually.Limit })));
+        return new(Cluster.Own(new RocketMQConnection(new() { NameServers = [apache], RequestTimeout = Eventually.Limit })));
 
         RemotingCommand Progress(RemotingCommand request) => isConnected
             ? request.CreateResponse(ResponseCode.Success, body: new ConsumeStats([], 0).Encode(quoteKeys: false))

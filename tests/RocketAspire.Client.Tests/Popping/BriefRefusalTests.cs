@@ -9,16 +9,16 @@ public sealed class BriefRefusalTests : OnEmbeddedCluster
     [Fact]
     public async Task An_ordered_queue_continues_when_the_second_step_of_its_pop_is_refused()
     {
-        var (topic, received, steps) = (await Cluster.TopicAsync(2), new Received(), 0);
+        var (topic, steps) = (await Cluster.TopicAsync(2), 0);
         await Cluster.SendAsync(topic, "a", "b", "c", "d");
         var relay = await Cluster.RelayAsync((request, forward) =>
             request.Code == RequestCode.PopMessage && request.ExtFields["queueId"] is "0" or "1" && Interlocked.Increment(ref steps) == 1
                 ? Task.FromResult(request.CreateResponse(ResponseCode.SystemBusy, "not now"))
                 : forward());
 
-        await Cluster.JoinAsync(Cluster.Popping(topic) with { NameServers = relay, Orderly = true }, received.HandleAsync);
+        await Cluster.JoinAsync(Cluster.Popping(topic) with { NameServers = relay, Orderly = true }, Received.HandleAsync);
 
-        await received.HasAsync(4);
+        await Received.HasAsync(4);
         Assert.True(steps > 1);
     }
 

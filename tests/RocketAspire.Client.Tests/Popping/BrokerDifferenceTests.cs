@@ -26,9 +26,7 @@ public sealed class BrokerDifferenceTests
             var sent = RocketMQReceivedMessage.Create(new("Chats", "x"u8.ToArray()) { LiteTopic = name[..1] }).Record;
             var properties = MessageProperties.With(sent.Properties.Span, MessageProperties.InnerMultiQueueOffset, name[1..]);
             var record = new MessageRecord { Topic = "t", Properties = properties, BornHost = sent.BornHost, StoreHost = sent.StoreHost };
-            var bytes = new byte[MessageRecordCodec.Measure(record)];
-            MessageRecordCodec.Encode(record, bytes);
-            return bytes;
+            return MessageRecordCodec.EncodeAll(record);
         });
         var answer = new RemotingCommand { Body = body.ToArray() };
         new PopLiteMessageResponseHeader { OrderCountInfo = text }.AddTo(answer.ExtFields);

@@ -1,8 +1,6 @@
-using System.Net;
 using System.Text;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Popping;
@@ -27,7 +25,7 @@ internal static class BrokerRelay
     private static async Task<string> ServeAsync(EmbeddedCluster cluster, Func<RemotingCommand, Task<RemotingCommand>> answer)
     {
         var codes = typeof(RequestCode).GetFields().Select(static field => field.GetValue(null)).OfType<int>().Distinct();
-        var server = await ScriptedCluster.ServeAsync(codes.Select(code => new Forwarding(code, answer)), new(IPAddress.Loopback, 0));
+        var server = await ScriptedCluster.ServeAsync(codes, async (_, request, _) => await answer(request));
         return cluster.Own(server).BoundEndpoints[0].ToString();
     }
 
@@ -38,13 +36,5 @@ internal static class BrokerRelay
         var response = request.CreateResponse(answer.Code, answer.Remark, body: answer.Body);
         foreach (var (name, value) in answer.ExtFields) response.ExtFields[name] = value;
         return response;
-    }
-
-    private sealed class Forwarding(int code, Func<RemotingCommand, Task<RemotingCommand>> answer) : IRequestProcessor
-    {
-        public int Code => code;
-
-        public async ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) => await answer(request);
     }
 }

@@ -8,7 +8,7 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 
 namespace RocketAspire.Client.Tests.Popping;
 
-public sealed class PopApplicationTests
+public sealed class PopApplicationTests : OnEmbeddedCluster
 {
     [Theory]
     [InlineData("behaveLike=4.9", false, true, "older than RocketMQ 5.0")]
@@ -31,8 +31,7 @@ public sealed class PopApplicationTests
     [Fact]
     public async Task Each_receiver_is_also_a_service_under_its_interface()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var application = new TestApplication($"NameServers={cluster.NameServers};Subscriptions={await cluster.TopicAsync(1)}");
+        await using var application = new TestApplication($"NameServers={Cluster.NameServers};Subscriptions={await Cluster.TopicAsync(1)}");
         application.Builder.AddRocketMQReceiver("rocketmq", static settings => settings.Group = "audit");
         application.Builder.AddKeyedRocketMQReceiver("rocketmq", static settings => settings.Group = "parcels");
         await application.StartAsync();
@@ -44,15 +43,14 @@ public sealed class PopApplicationTests
     [Fact]
     public async Task An_application_starts_before_its_cluster_and_then_receives()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.StopBrokerAsync("broker-a");
-        await using var application = new TestApplication($"NameServers={cluster.NameServers};Subscriptions={topic};Group=audit;Pop=true");
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.StopBrokerAsync("broker-a");
+        await using var application = new TestApplication($"NameServers={Cluster.NameServers};Subscriptions={topic};Group=audit;Pop=true");
         application.Builder.AddRocketMQReceiver("rocketmq");
         await application.StartAsync();
 
-        await cluster.StartBrokerAsync("broker-a");
-        await cluster.SendAsync(topic, "a");
+        await Cluster.StartBrokerAsync("broker-a");
+        await Cluster.SendAsync(topic, "a");
 
         Assert.Equal("a", (await application.Services.GetRequiredService<RocketMQReceiver>().OneAsync()).Tag);
         Assert.Throws<InvalidOperationException>(() => application.Builder.AddRocketMQReceiver("other"));
@@ -61,26 +59,24 @@ public sealed class PopApplicationTests
     [Fact]
     public async Task The_health_check_reports_a_popping_group_that_the_broker_refuses_until_it_may_consume_again()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        await using var application = new TestApplication($"NameServers={cluster.NameServers};Pop=true");
-        application.AddConsumer("parcels", await cluster.TopicAsync(1));
-        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "parcels", ConsumeEnable = false }, cancellationToken: Ct);
+        await using var application = new TestApplication($"NameServers={Cluster.NameServers};Pop=true");
+        application.AddConsumer("parcels", await Cluster.TopicAsync(1));
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "parcels", ConsumeEnable = false }, cancellationToken: Ct);
         await application.StartAsync();
 
         Assert.Contains("consumer parcels is refused", await application.BecomesAsync(HealthStatus.Unhealthy));
 
-        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "parcels" }, cancellationToken: Ct);
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "parcels" }, cancellationToken: Ct);
         await application.BecomesAsync(HealthStatus.Healthy);
     }
 
     [Fact]
     public async Task Interceptors_and_gauges_see_popped_messages()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, Numbers(5));
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, Numbers(5));
         var (seen, end, gauges) = (new Seeing(), new TaskCompletionSource<ConsumeResult>(), new Dictionary<string, long>());
-        await cluster.JoinAsync(cluster.Popping(topic) with { Concurrency = 2, Interceptors = [seen] }, (_, _) => new(end.Task));
+        await Cluster.JoinAsync(Cluster.Popping(topic) with { Concurrency = 2, Interceptors = [seen] }, (_, _) => new(end.Task));
         await seen.Received.HasAsync(2);
 
         using var listener = new MeterListener();

@@ -6,20 +6,19 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>Pauses, stops, timeouts and changes of a consumer that pops. The scenarios cover its deliveries.</summary>
-public sealed class PopConsumerTests
+public sealed class PopConsumerTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_member_takes_no_more_messages_than_its_handlers_can_begin()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await cluster.SendAsync(topic, Numbers(20));
+        var topic = await Cluster.TopicAsync();
+        await Cluster.SendAsync(topic, Numbers(20));
         var (options, begun, others, end) =
-            (cluster.Popping(topic), new Received(), new Received(), new TaskCompletionSource<ConsumeResult>());
-        await cluster.JoinAsync(options with { Concurrency = 3 }, (message, _) => begun.Add(message) == default ? new(end.Task) : default);
+            (Cluster.Popping(topic), new Received(), new Received(), new TaskCompletionSource<ConsumeResult>());
+        await Cluster.JoinAsync(options with { Concurrency = 3 }, (message, _) => begun.Add(message) == default ? new(end.Task) : default);
         await begun.HasAsync(3);
 
-        await cluster.JoinAsync(options, others.HandleAsync);
+        await Cluster.JoinAsync(options, others.HandleAsync);
 
         await others.HasAsync(17);
         end.SetResult(ConsumeResult.Success);
@@ -31,18 +30,17 @@ public sealed class PopConsumerTests
     [InlineData(true)]
     public async Task A_stop_finishes_running_handlers_and_leaves_the_rest_to_the_group_at_once(bool orderly)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, Numbers(10));
-        var options = cluster.Popping(topic) with { Orderly = orderly, Concurrency = 1 };
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, Numbers(10));
+        var options = Cluster.Popping(topic) with { Orderly = orderly, Concurrency = 1 };
         var (first, second, end) = (new Received(), new Received(), new TaskCompletionSource<ConsumeResult>());
-        var stopping = await cluster.JoinAsync(options, (message, _) => first.Add(message) == default ? new(end.Task) : default);
+        var stopping = await Cluster.JoinAsync(options, (message, _) => first.Add(message) == default ? new(end.Task) : default);
         await first.HasAsync(1);
 
         var stopped = stopping.DisposeAsync();
         end.SetResult(ConsumeResult.Success);
         await stopped;
-        await cluster.JoinAsync(options, second.HandleAsync);
+        await Cluster.JoinAsync(options, second.HandleAsync);
 
         await second.HasAsync(10 - first.Count);
         Assert.Equal(Numbers(10), first.Texts.Concat(second.Texts));
@@ -52,16 +50,15 @@ public sealed class PopConsumerTests
     [Fact]
     public async Task A_waiting_pop_of_a_stopped_consumer_on_a_shared_client_keeps_no_message()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var (options, first, second) = (cluster.Popping(topic), new Received(), new Received());
-        var stopping = await cluster.JoinAsync(options with { Client = cluster.Own(options.CreateClient()) }, first.HandleAsync);
-        await cluster.SendAsync(topic, "before");
+        var topic = await Cluster.TopicAsync(1);
+        var (options, first, second) = (Cluster.Popping(topic), new Received(), new Received());
+        var stopping = await Cluster.JoinAsync(options with { Client = Cluster.Own(options.CreateClient()) }, first.HandleAsync);
+        await Cluster.SendAsync(topic, "before");
         await first.HasAsync(1);
         await stopping.DisposeAsync();
 
-        await cluster.SendAsync(topic, "after");
-        await cluster.JoinAsync(options, second.HandleAsync);
+        await Cluster.SendAsync(topic, "after");
+        await Cluster.JoinAsync(options, second.HandleAsync);
 
         await second.HasAsync(1);
         Assert.Equal(["before", "after"], first.Texts.Concat(second.Texts));
@@ -70,47 +67,44 @@ public sealed class PopConsumerTests
     [Fact]
     public async Task Paused_topics_and_queues_wait_with_their_retries_while_the_others_go_on()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (orders, refunds) = (await cluster.TopicAsync(1), await cluster.TopicAsync(2));
-        var received = new Received();
+        var (orders, refunds) = (await Cluster.TopicAsync(1), await Cluster.TopicAsync(2));
         RocketMQConsumer consumer = null!;
-        consumer = await cluster.JoinAsync(cluster.Popping(orders) with { Subscriptions = [orders, refunds] }, (message, _) =>
+        consumer = await Cluster.JoinAsync(Cluster.Popping(orders) with { Subscriptions = [orders, refunds] }, (message, _) =>
         {
-            if (message.ReconsumeTimes > 0) return new(received.Add(message));
+            if (message.ReconsumeTimes > 0) return new(Received.Add(message));
             if (message.Topic == orders) consumer.PauseTopics(orders);
             return new(ConsumeResult.RetryLater);
         });
         var paused = new MessageQueue(refunds, "broker-a", 0);
         consumer.PauseQueues(paused);
 
-        await cluster.SendAsync(orders, "order");
-        await Eventually.TrueAsync("the retry of the order", async () => (await cluster.ReadAsync($"%RETRY%{consumer.Group}")).Count == 1);
-        await cluster.SendAsync(refunds, "paused refund", "refund");
+        await Cluster.SendAsync(orders, "order");
+        await Eventually.TrueAsync("the retry of the order", async () => (await Cluster.ReadAsync($"%RETRY%{consumer.Group}")).Count == 1);
+        await Cluster.SendAsync(refunds, "paused refund", "refund");
 
-        await received.HasAsync(1);
-        Assert.Equal(["refund"], received.Texts);
+        await Received.HasAsync(1);
+        Assert.Equal(["refund"], Received.Texts);
         Assert.Equal(new[] { new MessageQueue(orders, "broker-a", 0), paused }.Order(), consumer.PausedQueues);
         consumer.ResumeTopics(orders);
         consumer.ResumeQueues(paused);
-        await received.HasAsync(3);
-        Assert.Equal(["order", "paused refund", "refund"], received.Texts.Order());
+        await Received.HasAsync(3);
+        Assert.Equal(["order", "paused refund", "refund"], Received.Texts.Order());
     }
 
     [Fact]
     public async Task The_message_of_a_hung_handler_comes_again_and_the_others_pass_it()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var (received, end) = (new Received(), new TaskCompletionSource<ConsumeResult>());
-        var options = cluster.Popping(topic) with { Concurrency = 1, ConsumeTimeout = TimeSpan.FromSeconds(1) };
-        var consumer = await cluster.JoinAsync(
+        var topic = await Cluster.TopicAsync(1);
+        var end = new TaskCompletionSource<ConsumeResult>();
+        var options = Cluster.Popping(topic) with { Concurrency = 1, ConsumeTimeout = TimeSpan.FromSeconds(1) };
+        var consumer = await Cluster.JoinAsync(
             options, (message, token) => message is { Tag: "hangs", ReconsumeTimes: 0 } ? new(end.Task)
-                : received.HandleAsync(message, token));
+                : Received.HandleAsync(message, token));
 
-        await cluster.SendAsync(topic, "hangs", "next");
+        await Cluster.SendAsync(topic, "hangs", "next");
 
-        await received.HasAsync(2);
-        Assert.Equal(["hangs", "next"], received.Texts.Order());
+        await Received.HasAsync(2);
+        Assert.Equal(["hangs", "next"], Received.Texts.Order());
         Assert.Equal(1, consumer.HungHandlers);
         end.SetResult(ConsumeResult.Success);
     }
@@ -118,34 +112,35 @@ public sealed class PopConsumerTests
     [Fact]
     public async Task A_failing_ordered_queue_holds_back_only_itself_until_its_message_is_a_dead_letter()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(2);
-        var (received, tries) = (new Received(), new ConcurrentQueue<int>());
-        var options = cluster.Popping(topic) with { Orderly = true, Concurrency = 1, SuspendTime = TimeSpan.FromMilliseconds(10) };
-        var consumer = await cluster.JoinAsync(options, (message, token) =>
+        var topic = await Cluster.TopicAsync(2);
+        var tries = new ConcurrentQueue<int>();
+        var options = Cluster.Popping(topic) with { Orderly = true, Concurrency = 1, SuspendTime = TimeSpan.FromMilliseconds(10) };
+        var consumer = await Cluster.JoinAsync(options, (message, token) =>
         {
-            if (message.Tag != "poison") return received.HandleAsync(message, token);
+            if (message.Tag != "poison") return Received.HandleAsync(message, token);
             tries.Enqueue(message.ReconsumeTimes);
-            return new(received.Count > 0 && tries.Count > 2 ? ConsumeResult.DeadLetter : ConsumeResult.Suspend);
+            return new(Received.Count > 0 && tries.Count > 2 ? ConsumeResult.DeadLetter : ConsumeResult.Suspend);
         });
 
-        await cluster.SendAsync(topic, "poison", "other queue", "behind");
+        await Cluster.SendAsync(topic, "poison", "other queue", "behind");
 
-        await received.HasAsync(2);
-        Assert.Equal(["other queue", "behind"], received.Texts);
+        await Received.HasAsync(2);
+        Assert.Equal(["other queue", "behind"], Received.Texts);
         Assert.Equal(Enumerable.Range(0, tries.Count), tries);
-        Assert.Equal("poison", Assert.Single(await cluster.ReadAsync($"%DLQ%{consumer.Group}", 1)).Tag);
+        Assert.Equal("poison", Assert.Single(await Cluster.ReadAsync($"%DLQ%{consumer.Group}", 1)).Tag);
     }
 
-    [Fact]
-    public async Task A_batch_handler_gets_the_popped_messages_of_one_queue_together()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_batch_handler_gets_the_popped_messages_of_one_queue_together(bool orderly)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(2);
-        await cluster.SendAsync(topic, Numbers(10));
+        var topic = await Cluster.TopicAsync(2);
+        await Cluster.SendAsync(topic, Numbers(10));
         var batches = new ConcurrentQueue<IReadOnlyList<RocketMQReceivedMessage>>();
 
-        await using var consumer = await RocketMQConsumer.StartBatchAsync(cluster.Popping(topic) with { ConsumeBatchSize = 8 }, (some, _) =>
+        var options = Cluster.Popping(topic) with { Orderly = orderly, ConsumeBatchSize = 8 };
+        await using var consumer = await RocketMQConsumer.StartBatchAsync(options, (some, _) =>
         {
             batches.Enqueue(some);
             return new(ConsumeResult.Success);
@@ -158,54 +153,51 @@ public sealed class PopConsumerTests
     [Fact]
     public async Task Subscriptions_change_while_the_consumer_runs_and_a_topic_may_come_later()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        var consumer = await cluster.JoinAsync(
-            cluster.Popping(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "old")], Concurrency = 1 }, received.HandleAsync);
+        var topic = await Cluster.TopicAsync(1);
+        var consumer = await Cluster.JoinAsync(
+            Cluster.Popping(topic) with { Subscriptions = [TopicSubscription.Tags(topic, "old")], Concurrency = 1 }, Received.HandleAsync);
 
         await consumer.SubscribeAsync(TopicSubscription.Tags(topic, "new"), Ct);
         await consumer.SubscribeAsync("Later", Ct);
         await consumer.WaitUntilAssignedAsync(Ct);
-        await cluster.SendAsync(topic, "new", "old");
-        await received.HasAsync(1);
+        await Cluster.SendAsync(topic, "new", "old");
+        await Received.HasAsync(1);
         Assert.True(await consumer.UnsubscribeAsync(topic, Ct));
-        await cluster.SendAsync(topic, "new");
-        await cluster.SendAsync(await cluster.TopicAsync(1, "Later"), "later");
+        await Cluster.SendAsync(topic, "new");
+        await Cluster.SendAsync(await Cluster.TopicAsync(1, "Later"), "later");
 
-        await received.HasAsync(2);
-        Assert.Equal(["new", "later"], received.Texts);
+        await Received.HasAsync(2);
+        Assert.Equal(["new", "later"], Received.Texts);
     }
 
     [Fact]
     public async Task A_reset_of_the_offsets_delivers_the_messages_again()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        var consumer = await cluster.JoinAsync(cluster.Popping(topic), received.HandleAsync);
-        await cluster.SendAsync(topic, Numbers(3));
-        await Eventually.TrueAsync("the progress", async () => await cluster.ProgressAsync(consumer.Group, new(topic, "broker-a", 0)) == 3);
+        var topic = await Cluster.TopicAsync(1);
+        var consumer = await Cluster.JoinAsync(Cluster.Popping(topic), Received.HandleAsync);
+        await Cluster.SendAsync(topic, Numbers(3));
+        await Eventually.TrueAsync("the progress", async () => await Cluster.ProgressAsync(consumer.Group, new(topic, "broker-a", 0)) == 3);
 
-        await cluster.Admin.Groups.ResetOffsetsAsync(topic, consumer.Group, TestClock.Now.AddHours(-1), cancellationToken: Ct);
+        await Cluster.Admin.Groups.ResetOffsetsAsync(topic, consumer.Group, TestClock.Now.AddHours(-1), cancellationToken: Ct);
 
         await Eventually.TrueAsync("each message again", () =>
-            received.Texts.CountBy(static text => text).All(static one => one.Value > 1));
-        Assert.Equal(Numbers(3), received.Texts.Distinct().Order());
+            Received.Texts.CountBy(static text => text).All(static one => one.Value > 1));
+        Assert.Equal(Numbers(3), Received.Texts.Distinct().Order());
     }
 
     [Fact]
     public async Task A_retry_whose_member_stops_comes_again_for_the_next_member()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var options = cluster.Popping(topic) with { StopGrace = TimeSpan.Zero };
+        var topic = await Cluster.TopicAsync(1);
+        var options = Cluster.Popping(topic) with { StopGrace = TimeSpan.Zero };
         var (first, second, end) = (new Received(), new Received(), new TaskCompletionSource<ConsumeResult>());
-        var stopping = await cluster.JoinAsync(
+        var stopping = await Cluster.JoinAsync(
             options, (message, _) => first.Add(message) == default && first.Count > 1 ? new(end.Task) : new(ConsumeResult.RetryLater));
-        await cluster.SendAsync(topic, "a");
+        await Cluster.SendAsync(topic, "a");
         await first.HasAsync(2);
 
         await stopping.DisposeAsync();
-        await cluster.JoinAsync(options, second.HandleAsync);
+        await Cluster.JoinAsync(options, second.HandleAsync);
 
         await second.HasAsync(1);
         Assert.Equal(("a", topic), (second.Messages.Single().Tag, second.Messages.Single().Topic));
@@ -216,19 +208,19 @@ public sealed class PopConsumerTests
     public async Task The_consumer_goes_on_at_one_master_while_the_other_is_away_and_finds_it_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        await cluster.JoinAsync(cluster.Popping(topic) with { Concurrency = 1 }, received.HandleAsync);
+        var topic = await cluster.TopicAsync(1);
+        await cluster.JoinAsync(cluster.Popping(topic) with { Concurrency = 1 }, Received.HandleAsync);
         await cluster.StopBrokerAsync("broker-b");
         await Eventually.TrueAsync("a route without it", async () =>
             (await cluster.Admin.GetRouteAsync(topic, Ct))!.BrokerDatas.Count == 1);
         await cluster.SendAsync(topic, Numbers(4));
-        await received.HasAsync(4);
+        await Received.HasAsync(4);
 
         await cluster.StartBrokerAsync("broker-b");
         await cluster.SendAsync(topic, "at a", "at b");
 
-        await received.HasAsync(6);
-        Assert.Equal("broker-b", received.Messages.Single(static message => message.Tag == "at b").Queue.BrokerName);
+        await Received.HasAsync(6);
+        Assert.Equal("broker-b", Received.Messages.Single(static message => message.Tag == "at b").Queue.BrokerName);
     }
 
     [Theory]
@@ -236,18 +228,17 @@ public sealed class PopConsumerTests
     [InlineData(600)]
     public async Task A_machine_with_a_wrong_clock_receives_its_messages(int seconds)
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var (topic, received) = (await cluster.TopicAsync(1), new Received());
+        var topic = await Cluster.TopicAsync(1);
         var wrong = new ShiftedTimeProvider(TestClock.Current) { Offset = TimeSpan.FromSeconds(seconds) };
-        await cluster.JoinAsync(cluster.Popping(topic) with { Time = wrong }, received.HandleAsync);
+        await Cluster.JoinAsync(Cluster.Popping(topic) with { Time = wrong }, Received.HandleAsync);
 
         foreach (var count in (int[])[1, 2, 3])
         {
-            await cluster.SendAsync(topic, $"{count}");
-            await received.HasAsync(count);
+            await Cluster.SendAsync(topic, $"{count}");
+            await Received.HasAsync(count);
         }
 
-        Assert.Equal(["1", "2", "3"], received.Texts);
+        Assert.Equal(["1", "2", "3"], Received.Texts);
     }
 
     [Fact]

@@ -212,13 +212,13 @@ public sealed class PopSafetyTests : OnEmbeddedCluster
     [Fact]
     public async Task Short_pauses_keep_the_order()
     {
-        var (topic, received) = (await Cluster.TopicAsync(1), new Received());
+        var topic = await Cluster.TopicAsync(1);
         await Cluster.SendAsync(topic, Numbers(100));
-        var consumer = await Cluster.JoinAsync(Cluster.Popping(topic) with { Orderly = true, StartPaused = true }, received.HandleAsync);
+        var consumer = await Cluster.JoinAsync(Cluster.Popping(topic) with { Orderly = true, StartPaused = true }, Received.HandleAsync);
 
         void Toggle()
         {
-            for (var i = 0; i < 100_000 && received.Count < 100; i++)
+            for (var i = 0; i < 100_000 && Received.Count < 100; i++)
             {
                 consumer.Pause();
                 consumer.Resume();
@@ -228,8 +228,8 @@ public sealed class PopSafetyTests : OnEmbeddedCluster
         await Task.WhenAll(Task.Run(Toggle, Ct), Task.Run(Toggle, Ct));
         consumer.Resume();
 
-        await received.HasAsync(100);
-        Assert.Equal(Numbers(100), received.Texts);
+        await Received.HasAsync(100);
+        Assert.Equal(Numbers(100), Received.Texts);
     }
 
     /// <summary>

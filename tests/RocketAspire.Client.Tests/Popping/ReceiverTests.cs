@@ -5,7 +5,7 @@ using static RocketAspire.Client.Tests.Popping.PopSetup;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>Misuse, failures and concurrent use of a receiver. The scenarios cover its settlements.</summary>
-public sealed class ReceiverTests
+public sealed class ReceiverTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_call_takes_as_many_messages_as_it_asks_for_from_all_masters()
@@ -27,14 +27,13 @@ public sealed class ReceiverTests
     [Fact]
     public async Task Settling_a_message_of_a_deleted_topic_says_that_the_message_is_gone()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        await cluster.SendAsync(topic, Numbers(2));
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic));
+        var topic = await Cluster.TopicAsync(1);
+        await Cluster.SendAsync(topic, Numbers(2));
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic));
         await receiver.OneAsync();
         var second = await receiver.OneAsync();
-        await cluster.Admin.Topics.DeleteAsync(topic, Ct);
-        await cluster.TopicAsync(1, topic);
+        await Cluster.Admin.Topics.DeleteAsync(topic, Ct);
+        await Cluster.TopicAsync(1, topic);
 
         var e = await Assert.ThrowsAsync<RocketMQResponseException>(async () => await receiver.CompleteAsync(second, Ct));
 
@@ -67,15 +66,14 @@ public sealed class ReceiverTests
     [Fact]
     public async Task A_message_that_reaches_a_cancelled_call_goes_to_another_member()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var options = cluster.Receiving(topic);
-        var (first, second) = (await cluster.JoinAsync(options), await cluster.JoinAsync(options));
+        var topic = await Cluster.TopicAsync(1);
+        var options = Cluster.Receiving(topic);
+        var (first, second) = (await Cluster.JoinAsync(options), await Cluster.JoinAsync(options));
         using var cancel = new CancellationTokenSource(TimeSpan.FromMilliseconds(200), TestClock.Current);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first.ReceiveAsync(1, Timeout.InfiniteTimeSpan, cancel.Token)
             .AsTask());
 
-        await cluster.SendAsync(topic, "a");
+        await Cluster.SendAsync(topic, "a");
 
         Assert.Equal(("a", 0), await second.OneAsync() is var message ? (message.Tag, message.ReconsumeTimes) : default);
     }
@@ -83,11 +81,10 @@ public sealed class ReceiverTests
     [Fact]
     public async Task A_message_is_settled_once_and_only_by_its_receiver()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var options = cluster.Receiving(topic);
-        var (receiver, other) = (await cluster.JoinAsync(options), await cluster.JoinAsync(options));
-        await cluster.SendAsync(topic, "a");
+        var topic = await Cluster.TopicAsync(1);
+        var options = Cluster.Receiving(topic);
+        var (receiver, other) = (await Cluster.JoinAsync(options), await Cluster.JoinAsync(options));
+        await Cluster.SendAsync(topic, "a");
         var message = await receiver.OneAsync();
 
         await Assert.ThrowsAsync<ArgumentException>(() => other.CompleteAsync(message, Ct).AsTask());
@@ -97,7 +94,7 @@ public sealed class ReceiverTests
         await receiver.CompleteAsync(message, Ct);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => receiver.DeadLetterAsync(message, null, Ct).AsTask());
-        await Eventually.TrueAsync("no hidden message", () => !cluster.Broker().Pending.Invisible.Any());
+        await Eventually.TrueAsync("no hidden message", () => !Cluster.Broker().Pending.Invisible.Any());
         await receiver.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => receiver.ReceiveAsync(1, null, Ct).AsTask());
     }
@@ -105,16 +102,15 @@ public sealed class ReceiverTests
     [Fact]
     public async Task A_message_that_is_never_settled_ends_as_a_dead_letter()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
+        var topic = await Cluster.TopicAsync(1);
         var receiver =
-            await cluster.JoinAsync(cluster.Receiving(topic) with { InvisibleTime = TimeSpan.FromSeconds(2), MaxReconsumeTimes = 0 });
-        await cluster.SendAsync(topic, "a");
+            await Cluster.JoinAsync(Cluster.Receiving(topic) with { InvisibleTime = TimeSpan.FromSeconds(2), MaxReconsumeTimes = 0 });
+        await Cluster.SendAsync(topic, "a");
         await receiver.OneAsync();
 
         var next = receiver.ReceiveAsync(1, Timeout.InfiniteTimeSpan, Ct).AsTask();
 
-        var dead = Assert.Single(await cluster.ReadAsync($"%DLQ%{receiver.Group}", 1));
+        var dead = Assert.Single(await Cluster.ReadAsync($"%DLQ%{receiver.Group}", 1));
         Assert.Equal((topic, "the message has used up its 0 retries"), (dead.OriginalTopic, dead.DeadLetterReason));
         await receiver.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => next);
@@ -123,32 +119,30 @@ public sealed class ReceiverTests
     [Fact]
     public async Task Without_a_broker_the_calls_fail_instead_of_finding_nothing()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        var receiver = await cluster.JoinAsync(cluster.Receiving(topic));
-        await cluster.SendAsync(topic, "a");
+        var topic = await Cluster.TopicAsync(1);
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(topic));
+        await Cluster.SendAsync(topic, "a");
         var message = await receiver.OneAsync();
 
-        await cluster.StopBrokerAsync("broker-a");
+        await Cluster.StopBrokerAsync("broker-a");
 
         var failure = await Assert.ThrowsAnyAsync<RocketMQException>(() => receiver.ReceiveAsync(1, TimeSpan.FromSeconds(1), Ct).AsTask());
         Assert.True(failure.IsTransient);
         var completing = receiver.CompleteAsync(message, Ct).AsTask();
         Assert.False(completing.IsCompleted);
-        await cluster.StartBrokerAsync("broker-a");
+        await Cluster.StartBrokerAsync("broker-a");
         await ((Task)completing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         // On a slow machine the start takes longer than the call tries.
         if (completing.IsFaulted) await receiver.CompleteAsync(message, Ct);
-        await Eventually.TrueAsync("the progress", async () => await cluster.ProgressAsync(receiver.Group, message.Queue) == 1);
+        await Eventually.TrueAsync("the progress", async () => await Cluster.ProgressAsync(receiver.Group, message.Queue) == 1);
     }
 
     [Fact]
     public async Task A_group_that_may_not_consume_fails_the_call_with_the_reason()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var options = cluster.Receiving(await cluster.TopicAsync(1));
-        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = options.Group, ConsumeEnable = false }, cancellationToken: Ct);
-        var receiver = await cluster.JoinAsync(options);
+        var options = Cluster.Receiving(await Cluster.TopicAsync(1));
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = options.Group, ConsumeEnable = false }, cancellationToken: Ct);
+        var receiver = await Cluster.JoinAsync(options);
 
         var refusal = await Assert.ThrowsAsync<RocketMQResponseException>(() => receiver.ReceiveAsync(1, Long, Ct).AsTask());
 
@@ -158,23 +152,21 @@ public sealed class ReceiverTests
     [Fact]
     public async Task Lite_subscriptions_outlast_a_restart_of_the_broker_and_pass_to_the_member_that_takes_them_over()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1, type: "LITE");
-        var options = cluster.Receiving(topic) with { Subscriptions = [], LiteParent = topic, LiteTopics = ["a", "b"] };
+        var topic = await Cluster.TopicAsync(1, type: "LITE");
+        var options = Cluster.Receiving(topic) with { Subscriptions = [], LiteParent = topic, LiteTopics = ["a", "b"] };
         var group = new SubscriptionGroupConfig
         {
             GroupName = options.Group,
             Attributes = new() { ["+lite.bind.topic"] = topic, ["+lite.sub.model"] = "Exclusive" },
         };
-        await cluster.Admin.Groups.CreateOrUpdateAsync(group, cancellationToken: Ct);
-        var first = await cluster.JoinAsync(options);
-        var second = await cluster.JoinAsync(options with { LiteTopics = ["b"] });
+        await Cluster.Admin.Groups.CreateOrUpdateAsync(group, cancellationToken: Ct);
+        var first = await Cluster.JoinAsync(options);
+        var second = await Cluster.JoinAsync(options with { LiteTopics = ["b"] });
         await Eventually.TrueAsync("the takeover", () => first.LiteTopics.SetEquals(["a"]));
 
-        await cluster.StopBrokerAsync("broker-a");
-        await cluster.StartBrokerAsync("broker-a");
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        foreach (var name in (string[])["b", "a"]) await producer.SendAsync(new(topic, "x"u8.ToArray()) { LiteTopic = name }, Ct);
+        await Cluster.StopBrokerAsync("broker-a");
+        await Cluster.StartBrokerAsync("broker-a");
+        foreach (var name in (string[])["b", "a"]) await Producer.SendAsync(new(topic, "x"u8.ToArray()) { LiteTopic = name }, Ct);
 
         Assert.Equal(("a", "b"), ((await first.OneAsync()).LiteTopic, (await second.OneAsync()).LiteTopic));
         await Assert.ThrowsAsync<ArgumentException>(() => first.SubscribeLiteAsync("no space", Ct).AsTask());

@@ -8,42 +8,39 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Popping;
 
 /// <summary>Members of one group that differ, as they do during a deployment. They share its retry topic and its queue locks.</summary>
-public sealed class SharedGroupTests
+public sealed class SharedGroupTests : OnEmbeddedCluster
 {
     [Fact]
     public async Task A_receiver_leaves_a_retry_of_another_tag_to_the_member_that_subscribes_to_it()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(1);
-        using var logs = new CollectedLogs();
-        var options = cluster.Receiving(topic) with { MaxReconsumeTimes = 0 };
-        var other = await cluster.JoinAsync(
-            options with { Subscriptions = [TopicSubscription.Tags(topic, "paid")], LoggerFactory = logs });
-        await SendRetryAsync(cluster, options.Group, topic, "cancelled");
+        var topic = await Cluster.TopicAsync(1);
+        var options = Cluster.Receiving(topic) with { MaxReconsumeTimes = 0 };
+        var other = await Cluster.JoinAsync(
+            options with { Subscriptions = [TopicSubscription.Tags(topic, "paid")], LoggerFactory = Logs });
+        await SendRetryAsync(Cluster, options.Group, topic, "cancelled");
 
         await Eventually.TrueAsync("the pass", async () =>
         {
             Assert.Empty(await other.ReceiveAsync(1, TimeSpan.FromMilliseconds(50), Ct));
-            return logs.Contains("leaves it to the other members");
+            return Logs.Contains("leaves it to the other members");
         });
         await other.DisposeAsync();
 
-        var message = await (await cluster.JoinAsync(options)).OneAsync();
+        var message = await (await Cluster.JoinAsync(options)).OneAsync();
         Assert.Equal((topic, "cancelled", 0, 0), (message.Topic, message.Tag, message.ReconsumeTimes, message.UserProperties.Count));
     }
 
     [Fact]
     public async Task A_retry_that_no_receiver_takes_ends_as_a_dead_letter()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var receiver = await cluster.JoinAsync(cluster.Receiving(await cluster.TopicAsync(1)));
-        await SendRetryAsync(cluster, receiver.Group, "Refunds", "paid", passes: 300);
+        var receiver = await Cluster.JoinAsync(Cluster.Receiving(await Cluster.TopicAsync(1)));
+        await SendRetryAsync(Cluster, receiver.Group, "Refunds", "paid", passes: 300);
 
         List<RocketMQReceivedMessage> dead = [];
         await Eventually.TrueAsync("the dead letter", async () =>
         {
             Assert.Empty(await receiver.ReceiveAsync(1, TimeSpan.FromMilliseconds(50), Ct));
-            return (dead = await cluster.ReadAsync(TopicNames.Dlq(receiver.Group))).Count > 0;
+            return (dead = await Cluster.ReadAsync(TopicNames.Dlq(receiver.Group))).Count > 0;
         });
         Assert.Equal("no receiver of the group has taken the topic Refunds and the tag paid", dead[0].DeadLetterReason);
     }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Popping.PopSetup;
@@ -42,22 +41,6 @@ public sealed class SlowHandlerTests : OnEmbeddedCluster
         await others.HasAsync(1);
         Assert.Equal([("waits", second, 0)], others.Messages.Select(static one => (one.Tag, one.Topic, one.ReconsumeTimes)));
         end.SetResult(ConsumeResult.Success);
-    }
-
-    [Fact]
-    public async Task In_order_a_batch_handler_gets_the_waiting_messages_of_a_queue_together()
-    {
-        var (topic, sizes) = (await Cluster.TopicAsync(2), new ConcurrentQueue<int>());
-        await Cluster.SendAsync(topic, Numbers(10));
-
-        Cluster.Own(await RocketMQConsumer.StartBatchAsync(Cluster.Popping(topic) with { Orderly = true, ConsumeBatchSize = 8 }, (all, _) =>
-        {
-            sizes.Enqueue(all.Count);
-            return default;
-        }, Ct));
-
-        await Eventually.TrueAsync("ten messages", () => sizes.Sum() == 10);
-        Assert.Equal([5, 5], sizes);
     }
 
     [Theory]

@@ -155,12 +155,12 @@ internal sealed class BrokerContent(int queues)
                 return request.CreateResponse(ResponseCode.Success, body: new ConsumerIdList(MembersOf(fields["consumerGroup"]!)).Encode());
             case RequestCode.QueryConsumerOffset:
                 return _offsets.TryGetValue(KeyOf(fields), out var offset)
-                    ? Offset(request, offset) : request.CreateResponse(ResponseCode.QueryNotFound, "Not found");
+                    ? request.Offset(offset) : request.CreateResponse(ResponseCode.QueryNotFound, "Not found");
             case RequestCode.UpdateConsumerOffset:
                 _offsets[KeyOf(fields)] = fields.GetInt64("commitOffset", -1);
                 return request.CreateResponse(ResponseCode.Success);
-            case RequestCode.GetMaxOffset: return Offset(request, Queue(fields["topic"]!, (int)fields.GetInt64("queueId", 0)).End);
-            case RequestCode.GetMinOffset: return Offset(request, Queue(fields["topic"]!, (int)fields.GetInt64("queueId", 0)).Begin);
+            case RequestCode.GetMaxOffset: return request.Offset(Queue(fields["topic"]!, (int)fields.GetInt64("queueId", 0)).End);
+            case RequestCode.GetMinOffset: return request.Offset(Queue(fields["topic"]!, (int)fields.GetInt64("queueId", 0)).Begin);
             case RequestCode.LockBatchMq: return Lock(request);
             case RequestCode.UnlockBatchMq:
                 var unlock = LockBatchBody.Decode(request.Body.Span);
@@ -222,18 +222,8 @@ internal sealed class BrokerContent(int queues)
             : header.QueueOffset > queue.End ? (ResponseCode.PullOffsetMoved, queue.End)
             : header.QueueOffset == queue.End ? (ResponseCode.PullNotFound, queue.End)
             : (ResponseCode.Success, Math.Min(queue.End, header.QueueOffset + header.MaxMsgNums));
-        var body = new MemoryStream();
-        if (code == ResponseCode.Success)
-        {
-            foreach (var record in queue.Records.Skip((int)header.QueueOffset).Take((int)(next - header.QueueOffset)))
-            {
-                var bytes = new byte[MessageRecordCodec.Measure(record)];
-                MessageRecordCodec.Encode(record, bytes);
-                body.Write(bytes);
-            }
-        }
-
-        var answer = request.CreateResponse(code, body: body.ToArray());
+        var found = code == ResponseCode.Success ? queue.Records[(int)header.QueueOffset..(int)next] : [];
+        var answer = request.CreateResponse(code, body: MessageRecordCodec.EncodeAll(found));
         new PullMessageResponseHeader { NextBeginOffset = next, MinOffset = queue.Begin, MaxOffset = queue.End }.AddTo(answer.ExtFields);
         return answer;
     }
@@ -274,13 +264,6 @@ internal sealed class BrokerContent(int queues)
 
     private static (string Group, string Topic, int Id) KeyOf(ExtFields fields) =>
         (fields["consumerGroup"]!, fields["topic"]!, (int)fields.GetInt64("queueId", 0));
-
-    private static RemotingCommand Offset(RemotingCommand request, long offset)
-    {
-        var answer = request.CreateResponse(ResponseCode.Success);
-        answer.ExtFields.Add("offset", offset);
-        return answer;
-    }
 }
 
 internal sealed class StoredQueue

@@ -9,7 +9,7 @@ namespace RocketAspire.Client.Tests.Scripted;
 internal delegate ValueTask<RemotingCommand?> Work();
 
 /// <summary>A broker in memory that does what its script says, and otherwise what a broker does.</summary>
-internal sealed class ScriptedBroker : IAsyncDisposable
+internal sealed class ScriptedBroker(string name, int queues) : IAsyncDisposable
 {
     private static readonly int[] Codes =
     [
@@ -21,23 +21,16 @@ internal sealed class ScriptedBroker : IAsyncDisposable
     ];
 
     private readonly ConcurrentDictionary<RemotingConnection, string> _connections = new();
-    private readonly BrokerContent _content;
     private RemotingServer? _server;
 
-    private ScriptedBroker(string name, int queues)
-    {
-        Name = name;
-        _content = new BrokerContent(queues);
-    }
-
-    public string Name { get; }
+    public string Name => name;
 
     /// <summary>0: the master.</summary>
     public long BrokerId { get; set; }
 
     public string Address { get; private set; } = "";
 
-    public BrokerContent Content => _content;
+    public BrokerContent Content { get; } = new(queues);
 
     /// <summary>May answer in the broker's place, before or after the work is done; null: it does its work.</summary>
     public Func<RemotingConnection, RemotingCommand, Work, ValueTask<RemotingCommand?>>? Script { get; set; }
@@ -55,7 +48,7 @@ internal sealed class ScriptedBroker : IAsyncDisposable
         return broker;
     }
 
-    public int QueuesOf(string topic) => _content.QueuesOf(topic);
+    public int QueuesOf(string topic) => Content.QueuesOf(topic);
 
     public int Count(int code) => Requests.Count(request => request.Code == code);
 
@@ -75,24 +68,17 @@ internal sealed class ScriptedBroker : IAsyncDisposable
 
     private async Task StartAsync(int port)
     {
-        _server = await ScriptedCluster.ServeAsync(
-            Codes.Select(code => new Processor(this, code)), new IPEndPoint(IPAddress.Loopback, port));
+        _server = await ScriptedCluster.ServeAsync(Codes, AnswerAsync, port);
         Address = _server.BoundEndpoints[0].ToString();
-        _content.Host = _server.BoundEndpoints[0];
+        Content.Host = _server.BoundEndpoints[0];
     }
 
-    private sealed class Processor(ScriptedBroker broker, int code) : IRequestProcessor
+    private async ValueTask<RemotingCommand?> AnswerAsync(RemotingConnection connection, RemotingCommand request, CancellationToken token)
     {
-        public int Code => code;
-
-        public async ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            broker.Requests.Enqueue(request);
-            if (code == RequestCode.HeartBeat)
-                broker._connections[connection] = Protocol.Bodies.HeartbeatData.Decode(request.Body.Span).ClientId;
-            ValueTask<RemotingCommand?> WorkAsync() => broker._content.AnswerAsync(request, cancellationToken);
-            return broker.Script is { } script ? await script(connection, request, WorkAsync) : await WorkAsync();
-        }
+        Requests.Enqueue(request);
+        if (request.Code == RequestCode.HeartBeat)
+            _connections[connection] = Protocol.Bodies.HeartbeatData.Decode(request.Body.Span).ClientId;
+        ValueTask<RemotingCommand?> WorkAsync() => Content.AnswerAsync(request, token);
+        return Script is { } script ? await script(connection, request, WorkAsync) : await WorkAsync();
     }
 }

@@ -7,6 +7,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Scripted;
 
+internal delegate ValueTask<RemotingCommand?> Answer(RemotingConnection connection, RemotingCommand request, CancellationToken token);
+
 /// <summary>
 /// Name servers and brokers in memory. A test decides what name servers tell, and may answer any request in a broker's place.
 /// </summary>
@@ -38,13 +40,17 @@ internal sealed class ScriptedCluster : IAsyncDisposable
         return cluster;
     }
 
-    public async Task StartNameServerAsync(int port) =>
-        _nameServers.Add(await ServeAsync([new NameServer(this, _nameServers.Count)], new IPEndPoint(IPAddress.Loopback, port)));
+    public async Task StartNameServerAsync(int port)
+    {
+        var number = _nameServers.Count;
+        _nameServers.Add(await ServeAsync([RequestCode.GetRouteinfoByTopic], (_, request, _) => new(Tell(number, request)), port));
+    }
 
-    public static Task<RemotingServer> ServeAsync(IEnumerable<IRequestProcessor> processors, IPEndPoint endpoint) =>
+    /// <param name="port">0: any free one.</param>
+    public static Task<RemotingServer> ServeAsync(IEnumerable<int> codes, Answer answer, int port = 0) =>
         RemotingServer.StartAsync(
-            [endpoint],
-            new RequestDispatcher(processors, NullLogger.Instance),
+            [new IPEndPoint(IPAddress.Loopback, port)],
+            new RequestDispatcher(codes.Select(code => new Processor(code, answer)), NullLogger.Instance),
             new() { StopGrace = TimeSpan.Zero, Time = TestClock.Current },
             NullLoggerFactory.Instance,
             CancellationToken.None);
@@ -95,20 +101,23 @@ internal sealed class ScriptedCluster : IAsyncDisposable
         };
     }
 
-    private sealed class NameServer(ScriptedCluster cluster, int number) : IRequestProcessor
+    private RemotingCommand Tell(int nameServer, RemotingCommand request)
     {
-        public int Code => RequestCode.GetRouteinfoByTopic;
+        var topic = request.ExtFields["topic"] ?? "";
+        // Clients probe a quiet connection with the template topic.
+        if (topic != Protocol.Messages.TopicNames.SystemDefault) Asked.Enqueue((nameServer, topic));
+        var route = Telling(nameServer, topic, Route(topic));
+        return route is null
+            ? request.CreateResponse(ResponseCode.TopicNotExist, $"No topic route info in name server for the topic: {topic}")
+            : request.CreateResponse(ResponseCode.Success, body: route.Encode(quoteKeys: false));
+    }
+
+    private sealed class Processor(int code, Answer answer) : IRequestProcessor
+    {
+        public int Code => code;
 
         public ValueTask<RemotingCommand?> ProcessAsync(
-            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
-        {
-            var topic = request.ExtFields["topic"] ?? "";
-            // Clients probe a quiet connection with the template topic.
-            if (topic != Protocol.Messages.TopicNames.SystemDefault) cluster.Asked.Enqueue((number, topic));
-            var route = cluster.Telling(number, topic, cluster.Route(topic));
-            return new(route is null
-                ? request.CreateResponse(ResponseCode.TopicNotExist, $"No topic route info in name server for the topic: {topic}")
-                : request.CreateResponse(ResponseCode.Success, body: route.Encode(quoteKeys: false)));
-        }
+            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
+            answer(connection, request, cancellationToken);
     }
 }

@@ -105,22 +105,16 @@ internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queue
 
     private static (string?, int, long) KeyOf(MessageRecord record) => (record.Topic, record.QueueId, record.QueueOffset);
 
-    private static byte[] Encode(MessageRecord record, int reconsumeTimes)
+    private static byte[] Encode(MessageRecord record, int reconsumeTimes) => MessageRecordCodec.EncodeAll(new MessageRecord
     {
-        var copy = new MessageRecord
-        {
-            Topic = record.Topic,
-            QueueId = record.QueueId,
-            QueueOffset = record.QueueOffset,
-            PhysicalOffset = record.PhysicalOffset,
-            Body = record.Body,
-            Properties = record.Properties,
-            ReconsumeTimes = reconsumeTimes,
-            BornHost = record.BornHost,
-            StoreHost = record.StoreHost,
-        };
-        var bytes = new byte[MessageRecordCodec.Measure(copy)];
-        MessageRecordCodec.Encode(copy, bytes);
-        return bytes;
-    }
+        Topic = record.Topic,
+        QueueId = record.QueueId,
+        QueueOffset = record.QueueOffset,
+        PhysicalOffset = record.PhysicalOffset,
+        Body = record.Body,
+        Properties = record.Properties,
+        ReconsumeTimes = reconsumeTimes,
+        BornHost = record.BornHost,
+        StoreHost = record.StoreHost,
+    });
 }

@@ -207,34 +207,22 @@ public sealed class CheckTests
         Assert.Equal(wanted, finding?.Severity);
     }
 
-    [Fact]
-    public void Heaps_that_do_not_fit_into_the_memory_or_its_limit_fail()
+    [Theory]
+    [InlineData(2048, null, DoctorSeverity.Fail, "6 heaps of 512 MB are more than the machine's 2048 MB")]
+    [InlineData(16384, 256, DoctorSeverity.Fail, "one node's heap may grow to 512 MB, more than the control group's limit of 256 MB")]
+    [InlineData(4096, null, DoctorSeverity.Warn, "6 heaps of 512 MB leave little of the machine's 4096 MB")]
+    internal void Heaps_must_fit_into_the_memory_and_its_limit(int memoryMB, int? limitMB, DoctorSeverity severity, string message)
     {
         var facts = SoundFacts.Of();
-        Fails(
-            "memory",
-            "6 heaps of 512 MB are more than the machine's 2048 MB",
-            facts with
-            {
-                Machine = facts.Machine! with { MemoryBytes = 2L << 30 },
-            }
-        );
-        Fails(
-            "memory",
-            "one node's heap may grow to 512 MB, more than the control group's limit of 256 MB",
-            facts with
-            {
-                Machine = facts.Machine! with { LimitBytes = 256 << 20 },
-            }
-        );
-        Warns(
-            "memory",
-            "6 heaps of 512 MB leave little of the machine's 4096 MB",
-            facts with
-            {
-                Machine = facts.Machine! with { MemoryBytes = 4L << 30 },
-            }
-        );
+        var machine = facts.Machine! with { MemoryBytes = (long)memoryMB << 20, LimitBytes = (long?)limitMB << 20 };
+
+        Finds(severity, "memory", message, facts with { Machine = machine }, also: null);
+    }
+
+    [Fact]
+    public void Nodes_without_heaps_fit_into_little_memory()
+    {
+        var facts = SoundFacts.Of();
         Assert.DoesNotContain(
             DoctorChecks.Examine(facts with { Machine = facts.Machine! with { HeapBytes = null, MemoryBytes = 1 << 30 } }),
             f => f.Severity != DoctorSeverity.Ok

@@ -38,27 +38,27 @@ public sealed class FactCollectionTests : TemporaryFolderCase
     [Fact]
     public void The_tightest_limit_of_a_control_group_and_of_those_above_counts()
     {
-        Write("proc/meminfo", "MemTotal:       16384 kB\nMemFree: 1 kB\n");
+        Folder.Write("proc/meminfo", "MemTotal:       16384 kB\nMemFree: 1 kB\n");
         var memory = new MachineMemory(Folder.Path);
         Assert.Equal((16L << 20, null), (memory.Total(), memory.Limit()));
-        Write("proc/self/cgroup", "0::/a/b\n");
-        Write("sys/fs/cgroup/a/b/memory.max", "max\n");
+        Folder.Write("proc/self/cgroup", "0::/a/b\n");
+        Folder.Write("sys/fs/cgroup/a/b/memory.max", "max\n");
         Assert.Null(memory.Limit());
-        Write("sys/fs/cgroup/a/memory.max", "8388608\n");
+        Folder.Write("sys/fs/cgroup/a/memory.max", "8388608\n");
         Assert.Equal(8L << 20, memory.Limit());
-        Write("sys/fs/cgroup/a/b/memory.max", "4194304\n");
+        Folder.Write("sys/fs/cgroup/a/b/memory.max", "4194304\n");
         Assert.Equal(4L << 20, memory.Limit());
     }
 
     [Fact]
     public void The_first_version_of_control_groups_writes_no_limit_as_a_huge_one()
     {
-        Write("proc/meminfo", "MemTotal:       16384 kB\n");
-        Write("proc/self/cgroup", "5:cpu,cpuacct:/x\n4:memory:/\n");
-        Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+        Folder.Write("proc/meminfo", "MemTotal:       16384 kB\n");
+        Folder.Write("proc/self/cgroup", "5:cpu,cpuacct:/x\n4:memory:/\n");
+        Folder.Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
         var memory = new MachineMemory(Folder.Path);
         Assert.Null(memory.Limit());
-        Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1048576\n");
+        Folder.Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1048576\n");
         Assert.Equal(1L << 20, memory.Limit());
     }
 
@@ -72,11 +72,5 @@ public sealed class FactCollectionTests : TemporaryFolderCase
         Assert.Equal("there is no such folder", StoreProbe.Look(Folder["none"]).WriteProblem);
         var above = StoreProbe.LookWhereItWouldBe(Folder["none/at/all"]);
         Assert.Equal((Folder.Path, null), (above.Path, above.WriteProblem));
-    }
-
-    private void Write(string name, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(Folder[name])!);
-        File.WriteAllText(Folder[name], text);
     }
 }

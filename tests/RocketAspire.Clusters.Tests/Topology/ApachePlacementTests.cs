@@ -64,14 +64,6 @@ public sealed class ApachePlacementTests
             Assert.Equal(value, Place("single", release).Brokers[0].Conf.Get(BrokerConf.EnableRetryTopicV2.Name));
     }
 
-    private static ClusterTopology Place(string topology, ApacheRelease release)
-    {
-        var placed = TopologyPlanner.Place(
-            ClusterPlan.Named(topology, "c")!,
-            new ApachePlacement(release, "127.0.0.1", 0, "/data"),
-            out var problems
-        );
-        Assert.Empty(problems);
-        return placed!;
-    }
+    private static ClusterTopology Place(string topology, ApacheRelease release) =>
+        Placed.Of(ClusterPlan.Named(topology, "c")!, new ApachePlacement(release, "127.0.0.1", 0, "/data"));
 }

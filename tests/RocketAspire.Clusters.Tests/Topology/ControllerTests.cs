@@ -12,7 +12,7 @@ public sealed class ControllerTests
     [Fact]
     public void Apaches_nodes_get_the_settings_of_controller_mode()
     {
-        var placed = Place(ClusterPlan.Named("controller", "c")!, new ApachePlacement(new(5, 5, 0), "127.0.0.1", 0, "/data"));
+        var placed = Placed.Of(ClusterPlan.Named("controller", "c")!, new ApachePlacement(new(5, 5, 0), "127.0.0.1", 0, "/data"));
         for (var i = 0; i < 3; i++)
         {
             Assert.Equal(
@@ -49,7 +49,7 @@ public sealed class ControllerTests
     [Fact]
     public void Our_own_nodes_get_the_list_of_their_group_too()
     {
-        var placed = Place(ClusterPlan.Named("controller", "c")!, new LocalPlacement("127.0.0.1", 0, "/data"));
+        var placed = Placed.Of(ClusterPlan.Named("controller", "c")!, new LocalPlacement("127.0.0.1", 0, "/data"));
         foreach (var broker in placed.Brokers)
         {
             Assert.Equal(Controllers, broker.Conf.Get("controllerAddr"));
@@ -69,7 +69,7 @@ public sealed class ControllerTests
     public void An_odd_number_of_name_servers_has_controllers(int nameServers, int controllers)
     {
         var plan = ClusterPlan.Named("controller", "c")! with { NameServers = nameServers };
-        var placed = Place(plan, new LocalPlacement("127.0.0.1", 0, "/data"));
+        var placed = Placed.Of(plan, new LocalPlacement("127.0.0.1", 0, "/data"));
         Assert.Equal(controllers, placed.NameServers.Count(static n => n.Conf.Get("enableControllerInNamesrv") == "true"));
         Assert.All(placed.Brokers, broker => Assert.Equal(controllers, broker.Conf.Get("controllerAddr")!.Split(';').Length));
         Assert.Equal(placed.Ports().Count(), placed.Ports().Select(static p => p.Port).Distinct().Count());
@@ -80,7 +80,7 @@ public sealed class ControllerTests
     {
         foreach (var name in ClusterPlan.Names.Where(static name => name != "controller"))
         {
-            var placed = Place(ClusterPlan.Named(name, "c")!, new LocalPlacement("127.0.0.1", 0, "/data"));
+            var placed = Placed.Of(ClusterPlan.Named(name, "c")!, new LocalPlacement("127.0.0.1", 0, "/data"));
             Assert.All(placed.NameServers, static server => Assert.Null(server.Conf.Get("enableControllerInNamesrv")));
         }
     }
@@ -96,12 +96,5 @@ public sealed class ControllerTests
         );
         plan = plan with { Groups = [new ControllerGroup("broker-a", 2)] };
         Assert.Equal(["controller group broker-a: 2 nodes asked for; allowed are 3, 5 and 7"], plan.Problems(runsApache: false));
-    }
-
-    private static ClusterTopology Place(ClusterPlan plan, Placement placement)
-    {
-        var topology = TopologyPlanner.Place(plan, placement, out var problems);
-        Assert.Empty(problems);
-        return topology!;
     }
 }

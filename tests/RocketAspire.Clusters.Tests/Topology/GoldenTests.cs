@@ -18,7 +18,7 @@ public sealed class GoldenTests
     [InlineData("broker-b-s", "172.17.160.28", "broker-b-s.properties")]
     public void Two_masters_with_slaves_match(string node, string host, string file)
     {
-        var broker = Placed("2m-2s-sync", "172.17.160.28", "172.17.160.29").Brokers.Single(b => b.Name == node);
+        var broker = OnHosts("2m-2s-sync", "172.17.160.28", "172.17.160.29").Brokers.Single(b => b.Name == node);
         Assert.Equal(host, broker.Host);
         var expected = Effective(ReferenceFiles.Read(Path.Combine("2m-2s-sync", host, file)));
         // The old spellings' effect, under the names that are read now.
@@ -38,7 +38,7 @@ public sealed class GoldenTests
     [InlineData("n2", "172.17.160.30")]
     public void DLedger_matches(string id, string host)
     {
-        var broker = Placed("dledger", "172.17.160.28", "172.17.160.29", "172.17.160.30").Brokers.Single(b => b.Name == "broker-a-" + id);
+        var broker = OnHosts("dledger", "172.17.160.28", "172.17.160.29", "172.17.160.30").Brokers.Single(b => b.Name == "broker-a-" + id);
         Assert.Equal(host, broker.Host);
         var expected = Effective(ReferenceFiles.Read("2m-2s-sync/172.17.160.28/broker-a.properties"));
         foreach (var line in ReferenceFiles.Read($"dledger/{host}/dledger-{id}.properties").Lines) expected[line.Key] = line.Value;
@@ -59,12 +59,10 @@ public sealed class GoldenTests
         Assert.Equal(expected, Pairs(broker.Conf));
     }
 
-    private static ClusterTopology Placed(string name, params string[] hosts)
+    private static ClusterTopology OnHosts(string name, params string[] hosts)
     {
         var plan = ClusterPlan.Named(name, "rocketmq-cluster")!;
-        var topology = TopologyPlanner.Place(plan, new HostsPlacement(hosts, plan.Groups), out var problems);
-        Assert.Empty(problems);
-        return topology!;
+        return Placed.Of(plan, new HostsPlacement(hosts, plan.Groups));
     }
 
     private static SortedDictionary<string, string> Effective(PropertiesFile file) =>

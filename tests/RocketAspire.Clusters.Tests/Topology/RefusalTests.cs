@@ -35,55 +35,6 @@ public sealed class RefusalTests
             Refused(Plan([new DLedgerGroup("broker-a", 3), new MasterSlaveGroup("broker-a", 0, Replication.Async)]))
         );
 
-    [Fact]
-    public void One_identity_for_two_brokers() =>
-        Assert.Equal(
-            ["brokerId of broker-b: broker-a is already brokerId 0 of broker-a; at the name server one would replace the other"],
-            Refused("2m-noslave", new("broker-b", "brokerName", "broker-a"))
-        );
-
-    [Fact]
-    public void Listen_port_of_one_on_the_HA_port_of_another() =>
-        Assert.Equal(
-            ["listenPort of broker-b: the listen port 10912 is also the HA port (listenPort + 1) of broker-a"],
-            Refused("2m-noslave", new("broker-b", "listenPort", "10912"))
-        );
-
-    [Fact]
-    public void VIP_port_of_one_on_the_listen_port_of_another() =>
-        Assert.Equal(
-            ["listenPort of broker-b: the VIP port (listenPort - 2) 10911 is also the listen port of broker-a"],
-            Refused("2m-noslave", new("broker-b", "listenPort", "10913"))
-        );
-
-    [Fact]
-    public void A_broker_on_a_name_servers_port() =>
-        Assert.Equal(
-            ["haListenPort of broker-a: the HA port 9876 is also the listen port of namesrv-1"],
-            Refused("single", new("broker-a", "haListenPort", "9876"))
-        );
-
-    [Fact]
-    public void Two_brokers_in_one_store() =>
-        Assert.Equal(
-            ["storePathRootDir of broker-b: broker-a has the same store; two brokers in one store destroy it"],
-            Refused("2m-noslave", new("broker-b", "storePathRootDir", "/data/broker-a/store/"))
-        );
-
-    [Fact]
-    public void An_unknown_role() =>
-        Assert.Equal(
-            ["brokerRole of broker-a: 'MASTER' is not ASYNC_MASTER or SYNC_MASTER or SLAVE"],
-            Refused("single", new("broker-a", "brokerRole", "MASTER"))
-        );
-
-    [Fact]
-    public void An_unknown_key() =>
-        Assert.Equal(
-            ["flushDiskTypo of broker-a: is not known; did you mean flushDiskType?"],
-            Refused("single", new BrokerSetting(null, "flushDiskTypo", "SYNC_FLUSH"))
-        );
-
     [Theory]
     [InlineData("settingOfTomorrow", null)]
     [InlineData("flushDiskTypo", "flushDiskTypo of broker-a: is not known; did you mean flushDiskType?")]
@@ -96,19 +47,27 @@ public sealed class RefusalTests
         Assert.Single(Refused("single", new BrokerSetting(null, key, "1")));
     }
 
-    [Fact]
-    public void A_broker_that_is_not_there() =>
-        Assert.Equal(
-            ["slaveTimeout of broker-c: there is no such broker; there are broker-a, broker-b"],
-            Refused("2m-noslave", new("broker-c", "slaveTimeout", "1"))
-        );
-
-    [Fact]
-    public void A_slave_with_its_masters_number() =>
-        Assert.Equal(
-            ["brokerId of broker-a: a SLAVE needs a number above 0; 0 is its master's"],
-            Refused("single", new BrokerSetting("broker-a", "brokerRole", "SLAVE"))
-        );
+    [Theory]
+    [InlineData("2m-noslave", "broker-b", "brokerName", "broker-a",
+        "brokerId of broker-b: broker-a is already brokerId 0 of broker-a; at the name server one would replace the other")]
+    [InlineData("2m-noslave", "broker-b", "listenPort", "10912",
+        "listenPort of broker-b: the listen port 10912 is also the HA port (listenPort + 1) of broker-a")]
+    [InlineData("2m-noslave", "broker-b", "listenPort", "10913",
+        "listenPort of broker-b: the VIP port (listenPort - 2) 10911 is also the listen port of broker-a")]
+    [InlineData("single", "broker-a", "haListenPort", "9876",
+        "haListenPort of broker-a: the HA port 9876 is also the listen port of namesrv-1")]
+    [InlineData("2m-noslave", "broker-b", "storePathRootDir", "/data/broker-a/store/",
+        "storePathRootDir of broker-b: broker-a has the same store; two brokers in one store destroy it")]
+    [InlineData("single", "broker-a", "brokerRole", "MASTER",
+        "brokerRole of broker-a: 'MASTER' is not ASYNC_MASTER or SYNC_MASTER or SLAVE")]
+    [InlineData("single", null, "flushDiskTypo", "SYNC_FLUSH",
+        "flushDiskTypo of broker-a: is not known; did you mean flushDiskType?")]
+    [InlineData("2m-noslave", "broker-c", "slaveTimeout", "1",
+        "slaveTimeout of broker-c: there is no such broker; there are broker-a, broker-b")]
+    [InlineData("single", "broker-a", "brokerRole", "SLAVE",
+        "brokerId of broker-a: a SLAVE needs a number above 0; 0 is its master's")]
+    public void A_setting_that_could_not_work(string topology, string? broker, string key, string value, string said) =>
+        Assert.Equal([said], Refused(topology, new(broker, key, value)));
 
     [Fact]
     public void A_port_beyond_the_last()

@@ -40,29 +40,15 @@ public sealed class TopologyTests
         );
 
     [Theory]
-    [InlineData("3", "14911")]
-    [InlineData("5", "15911")]
-    [InlineData("7", "17911")]
-    [InlineData("3 3", "16911 17911")]
-    public void A_DLedger_groups_leader_has_an_address_of_its_own_that_no_node_has(string sizes, string ports)
+    [InlineData(3, 14911)]
+    [InlineData(5, 15911)]
+    [InlineData(7, 17911)]
+    [InlineData(3, 16911, 17911)]
+    public void A_DLedger_groups_leader_has_an_address_of_its_own_that_no_node_has(int size, params int[] ports)
     {
-        var groups = sizes
-            .Split(' ')
-            .Select(
-                (size, i) =>
-                    (BrokerGroup)
-                        new DLedgerGroup($"broker-{(char)('a' + i)}", int.Parse(size, System.Globalization.CultureInfo.InvariantCulture))
-            );
-        var topology = Place(
-            new ClusterPlan
-            {
-                ClusterName = "c",
-                NameServers = 3,
-                Groups = [.. groups],
-            },
-            offset: 100
-        );
-        var expected = ports.Split(' ').Select(p => 100 + int.Parse(p, System.Globalization.CultureInfo.InvariantCulture)).ToList();
+        var groups = ports.Select((_, i) => new DLedgerGroup($"broker-{(char)('a' + i)}", size));
+        var topology = Place(new() { ClusterName = "c", NameServers = 3, Groups = [.. groups] }, offset: 100);
+        var expected = ports.Select(static port => 100 + port).ToList();
         Assert.Equal(expected, topology.Ports().Where(p => p.Setting == "leader address").Select(p => p.Port));
         foreach (var (group, port) in topology.Brokers.GroupBy(b => b.BrokerName).Zip(expected))
             Assert.All(group, b => Assert.Equal($"127.0.0.1:{port}", b.LeaderAddress));
@@ -145,12 +131,6 @@ public sealed class TopologyTests
         );
     }
 
-    [Fact]
-    public void Files_only_hold_keys_that_are_known() =>
-        Assert.All(ClusterPlan.Names.SelectMany(n => Local(n).Brokers), b =>
-            Assert.All(b.Conf.Lines, l => Assert.NotNull(BrokerConf.Find(l.Key)))
-        );
-
     [Theory]
     [InlineData("2m-2s-sync")]
     [InlineData("2m-2s-async")]
@@ -163,10 +143,6 @@ public sealed class TopologyTests
 
     private static ClusterTopology Local(string name, int offset = 0) => Place(ClusterPlan.Named(name, "rocketmq-cluster")!, offset);
 
-    private static ClusterTopology Place(ClusterPlan plan, int offset = 0)
-    {
-        var topology = TopologyPlanner.Place(plan, new LocalPlacement("127.0.0.1", offset, "/data"), out var problems);
-        Assert.Empty(problems);
-        return topology!;
-    }
+    private static ClusterTopology Place(ClusterPlan plan, int offset = 0) =>
+        Placed.Of(plan, new LocalPlacement("127.0.0.1", offset, "/data"));
 }

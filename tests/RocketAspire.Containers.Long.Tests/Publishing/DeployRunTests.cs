@@ -61,8 +61,7 @@ public sealed class DeployRunTests : IAsyncDisposable
         Directory.Move(_compose.Output, _compose.Output + "-gone");
         try
         {
-            var start = await OurImage.RunAsync(["start", .. containers]);
-            Assert.True(start.IsGood, start.Reason);
+            await OurImage.DoneAsync(["start", .. containers]);
             await Eventually.TrueAsync("healthy containers", async () =>
             {
                 var states = await OurImage.RunAsync(["inspect", "--format", "{{.State.Health.Status}}", .. containers[1..]]);

@@ -12,13 +12,11 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.EarlierReleases.Tests.Stores;
 
 /// <summary>Today's console reads what the releases' consoles wrote.</summary>
-public sealed partial class ConsoleDataTests : IDisposable
+public sealed partial class ConsoleDataTests : TemporaryFolderCase
 {
     internal const string EndedSession = "0123456789abcdef0123456789abcdef";
     internal const string SelectedCluster = "shop";
     internal const string Fingerprint = "00112233445566778899AABBCCDDEEFF00112233445566778899AABBCCDDEEFF";
-
-    private readonly TemporaryFolder _folder = new();
 
     public static TheoryData<string> AllReleases => [.. Releases.All];
 
@@ -35,7 +33,7 @@ public sealed partial class ConsoleDataTests : IDisposable
         var history = new RateHistory();
         using var keeper = new HistoryKeeper(options, history, TimeProvider.System, NullLogger<HistoryKeeper>.Instance);
 
-        keeper.SwitchTo(await File.ReadAllTextAsync(_folder["cluster.txt"], Ct));
+        keeper.SwitchTo(await File.ReadAllTextAsync(Folder["cluster.txt"], Ct));
 
         Assert.Equal(["broker-a"], history.Names(SeriesPrefix.In));
         Assert.Contains(history.Get(SeriesPrefix.In + "broker-a", HistorySpan.Day), static point => point.Value > 0);
@@ -47,7 +45,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);
         await ExtractAsync(release);
-        await using var users = UserStore.Open(_folder["users.txt"], TimeProvider.System, NullLogger.Instance);
+        await using var users = UserStore.Open(Folder["users.txt"], TimeProvider.System, NullLogger.Instance);
 
         Assert.Equal(UserRole.Admin, users.Check("anna", "a long password")?.Role);
     }
@@ -121,7 +119,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     {
         var options = await ExtractAsync(release);
         // The console forgets a session 12 hours after its end, so the end moves to the present.
-        var (path, ct) = (_folder["data/ended-sessions"], Ct);
+        var (path, ct) = (Folder["data/ended-sessions"], Ct);
         var text = UnixMilliseconds().Replace(await File.ReadAllTextAsync(path, ct), $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}");
         await File.WriteAllTextAsync(path, text, ct);
 
@@ -156,14 +154,12 @@ public sealed partial class ConsoleDataTests : IDisposable
         Assert.Equal(SelectedCluster, Assert.Single(store.Current.Clusters).Cluster);
     }
 
-    public void Dispose() => _folder.Dispose();
-
     /// <returns>The options of a console with the switches of the recording, from which it derives the names of its files.</returns>
     private async Task<ConsoleOptions> ExtractAsync(string release)
     {
-        await ReleasedStore.ExtractAsync(release, "console", _folder.Path);
-        var cluster = await File.ReadAllTextAsync(_folder["cluster.txt"], Ct);
-        var switches = new ConfigurationBuilder().AddCommandLine(["--namesrv", cluster.Split(' ')[^1], "--data", _folder["data"]]);
+        await ReleasedStore.ExtractAsync(release, "console", Folder.Path);
+        var cluster = await File.ReadAllTextAsync(Folder["cluster.txt"], Ct);
+        var switches = new ConfigurationBuilder().AddCommandLine(["--namesrv", cluster.Split(' ')[^1], "--data", Folder["data"]]);
         return ConsoleOptions.Read(switches.Build(), out var problem) ?? throw new InvalidOperationException(problem);
     }
 

@@ -10,7 +10,7 @@ public abstract class SqliteSite : IAsyncLifetime
 
     private protected Site Site { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync()
+    public virtual async ValueTask InitializeAsync()
     {
         var server = await Site.StartServerAsync();
         Site = new(server, options => options.UseSqlite($"Data Source={Folder["shop.db"]};Pooling=False"));

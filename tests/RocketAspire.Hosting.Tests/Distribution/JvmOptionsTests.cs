@@ -62,10 +62,8 @@ public sealed class JvmOptionsTests
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("there are no shell scripts on Windows");
         using var folder = new TemporaryFolder();
-        var real = folder["it's"];
-        await File.WriteAllTextAsync(real, "#!/bin/sh\nfor a; do echo \"$a\"; done\n", TestContext.Current.CancellationToken);
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(real, (UnixFileMode)0b111_101_101);
-        JavaShim.Write(folder.Path, new JavaRuntime(real, 17));
+        var real = folder.WriteProgram("it's", "#!/bin/sh\nfor a; do echo \"$a\"; done\n");
+        NodeScripts.WriteJava(folder.Path, new JavaRuntime(real, 17));
         string[] given =
         [
             "-Xms8g",
@@ -75,7 +73,7 @@ public sealed class JvmOptionsTests
             "a b:*",
             "",
         ];
-        var (_, said) = await Programs.RunAsync(folder.Path, null, Path.Combine(JavaShim.BinIn(folder.Path), "java"), given);
+        var (_, said) = await Programs.RunAsync(folder.Path, null, Path.Combine(NodeScripts.JavaBinIn(folder.Path), "java"), given);
         Assert.Equal("-Xms8g\n-Xlog:gc*:file=/mine.log\n-cp\na b:*\n\n", said);
     }
 }

@@ -56,10 +56,5 @@ public sealed class LocalStoreGuardTests : TemporaryFolderCase
     private string? RefusalOf(string node, bool recoversItself = false) =>
         Record.Exception(() => LocalStoreGuard.Check(Broker(node), _topology, recoversItself))?.Message;
 
-    private void Write(string node, string file)
-    {
-        var path = Path.Combine(Broker(node).StoreDirectory, file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, "");
-    }
+    private void Write(string node, string file) => Folder.Write(Path.Combine(Broker(node).StoreDirectory, file));
 }

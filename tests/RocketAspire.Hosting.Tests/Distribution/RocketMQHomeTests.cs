@@ -127,10 +127,5 @@ public sealed class RocketMQHomeTests : TemporaryFolderCase
         return home;
     }
 
-    private void FakeJava(string says)
-    {
-        Directory.CreateDirectory(Folder["bin"]);
-        File.WriteAllText(Folder["bin/java"], $"#!/bin/sh\necho \"{says}\" >&2\n");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(Folder["bin/java"], (UnixFileMode)0b111_101_101);
-    }
+    private void FakeJava(string says) => Folder.WriteProgram("bin/java", $"#!/bin/sh\necho \"{says}\" >&2\n");
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
 
@@ -45,10 +46,6 @@ public abstract class ComposeDeployCase : IDisposable
         var (source, files) = (Deployment.ClusterFolder, Files());
         (Deployment.Output, Deployment.Home) = (name, name + "-home");
         foreach (var (path, text) in files.Where(file => hasSecrets || Path.GetFileName(file.Key) != ".env"))
-        {
-            var copy = Deployment.ClusterFolder + path[source.Length..];
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.WriteAllText(copy, text);
-        }
+            Deployment.Folder.Write(Deployment.ClusterFolder + path[source.Length..], text);
     }
 }

@@ -5,36 +5,29 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire deploy</c> asks of kubectl, and when it stops.</summary>
-public sealed class KubernetesDeployTests : IDisposable
+public sealed class KubernetesDeployTests : KubernetesDeployCase
 {
     private const string Set = "{kind: StatefulSet, metadata: {name: overlay-broker-a}, spec: {replicas: 0, template: "
         + "{spec: {containers: [env: [name: " + Publication.RevisionVariable + "]]}}}}";
 
-    private readonly FakeKubernetes _kubernetes = new();
-    private readonly TestDeployment _deployment;
-
-    public KubernetesDeployTests() => _deployment = _kubernetes.Deployment;
-
-    private IEnumerable<string> Changes => _kubernetes.Changes;
-
-    public void Dispose() => _kubernetes.Dispose();
+    private IEnumerable<string> Changes => Kubernetes.Changes;
 
     [Fact]
     public async Task Objects_of_another_application_are_no_cluster_and_are_never_overwritten()
     {
-        _kubernetes.Add("rocketmq", "{kind: StatefulSet, metadata: {name: postgres}, spec: {replicas: 0, template: {}}}");
-        _kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: data-postgres-0}}");
-        _kubernetes.Add("rocketmq", "{kind: Service, metadata: {name: proxy}}");
-        await _deployment.RefusesAsync("would overwrite the Service proxy of another application");
+        Kubernetes.Add("rocketmq", "{kind: StatefulSet, metadata: {name: postgres}, spec: {replicas: 0, template: {}}}");
+        Kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: data-postgres-0}}");
+        Kubernetes.Add("rocketmq", "{kind: Service, metadata: {name: proxy}}");
+        await Deployment.RefusesAsync("would overwrite the Service proxy of another application");
         Assert.Empty(Changes);
-        await _deployment.DeploysAsync("--proxy=false");
-        Assert.Equal(2, _kubernetes.All("Pod").Count);
+        await Deployment.DeploysAsync("--proxy=false");
+        Assert.Equal(2, Kubernetes.All("Pod").Count);
     }
 
     [Fact]
     public async Task The_cluster_is_applied_and_admits_the_application_before_its_services_are_deployed()
     {
-        await _deployment.DeploysAsync();
+        await Deployment.DeploysAsync();
         Assert.Matches(
             """
             ^kubectl create namespace rocketmq
@@ -56,55 +49,55 @@ public sealed class KubernetesDeployTests : IDisposable
     [Fact]
     public async Task A_pod_of_an_earlier_publish_stops_the_deployment_after_the_apply()
     {
-        await _deployment.DeploysAsync();
-        await _deployment.RefusesAsync("broker-a-0 of rocketmq must restart for this publish", "--broker-cpus=3");
+        await Deployment.DeploysAsync();
+        await Deployment.RefusesAsync("broker-a-0 of rocketmq must restart for this publish", "--broker-cpus=3");
         Assert.Equal("kubectl -n rocketmq apply -l !rocketaspire.by-hand -k OUT", Changes.Last());
-        Assert.Empty(_kubernetes.All("Job"));
+        Assert.Empty(Kubernetes.All("Job"));
     }
 
     [Fact]
     public async Task A_failed_set_up_stops_the_deployment_with_its_log()
     {
-        _kubernetes.Trouble = static one => one.Kind == "Job" ? "{conditions: [{type: Failed, status: 'True'}]}" : null;
-        _kubernetes.Log = Says("no broker\n");
-        await _deployment.RefusesAsync("the set-up of rocketmq failed: no broker");
+        Kubernetes.Trouble = static one => one.Kind == "Job" ? "{conditions: [{type: Failed, status: 'True'}]}" : null;
+        Kubernetes.Log = Says("no broker\n");
+        await Deployment.RefusesAsync("the set-up of rocketmq failed: no broker");
     }
 
     [Fact]
     public async Task A_namespace_with_volumes_gets_neither_new_secrets_nor_another_application()
     {
-        _kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: data-broker-a-0}}");
-        _deployment.Shape = static cluster => cluster.WithAuthentication();
-        await _deployment.RefusesAsync("the namespace rocketmq has a cluster already");
-        _kubernetes.Answer("kubectl create namespace rocketmq");
-        _kubernetes.Answer("kubectl annotate --overwrite namespace rocketmq rocketaspire.application=Billing.AppHost/production");
-        await _deployment.RefusesAsync("the namespace rocketmq belongs to Billing.AppHost/production");
+        Kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: data-broker-a-0}}");
+        Deployment.Shape = static cluster => cluster.WithAuthentication();
+        await Deployment.RefusesAsync("the namespace rocketmq has a cluster already");
+        Kubernetes.Answer("kubectl create namespace rocketmq");
+        Kubernetes.Answer("kubectl annotate --overwrite namespace rocketmq rocketaspire.application=Billing.AppHost/production");
+        await Deployment.RefusesAsync("the namespace rocketmq belongs to Billing.AppHost/production");
         Assert.Empty(Changes);
-        Assert.False(Directory.Exists(_deployment.ClusterFolder));
+        Assert.False(Directory.Exists(Deployment.ClusterFolder));
     }
 
     [Fact]
     public async Task A_folder_that_was_published_with_other_secrets_replaces_no_secret()
     {
-        _deployment.Shape = static cluster => cluster.WithAuthentication();
-        await _deployment.RunAsync("publish");
-        _kubernetes.Add("rocketmq", Set);
-        _kubernetes.Add("rocketmq", "{kind: Secret, metadata: {name: rocketmq-secrets}, data: {ROCKETMQ_NODES_SECRET: cnVubmluZw==}}");
-        await _deployment.RefusesAsync("the namespace rocketmq runs with other secrets");
+        Deployment.Shape = static cluster => cluster.WithAuthentication();
+        await Deployment.RunAsync("publish");
+        Kubernetes.Add("rocketmq", Set);
+        Kubernetes.Add("rocketmq", "{kind: Secret, metadata: {name: rocketmq-secrets}, data: {ROCKETMQ_NODES_SECRET: cnVubmluZw==}}");
+        await Deployment.RefusesAsync("the namespace rocketmq runs with other secrets");
         Assert.Empty(Changes);
     }
 
     [Fact]
     public async Task An_outside_address_opens_the_proxy_until_a_publish_says_none()
     {
-        Assert.Contains("--accounts true", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--accounts=false"));
-        Assert.Contains("use 5.4 or later", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--image-tag=5.1.0"));
+        Assert.Contains("--accounts true", await Deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--accounts=false"));
+        Assert.Contains("use 5.4 or later", await Deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--image-tag=5.1.0"));
         (string, bool)[] publishes = [("--proxy-address=mq.example.com", true), ("--proxy=true", true), ("--proxy-address=None", false)];
         foreach (var (setting, isOpen) in publishes)
         {
-            Assert.Equal("", await _deployment.RunAsync("publish", setting));
-            var proxy = File.ReadAllText(Path.Combine(_deployment.ClusterFolder, "proxy.yaml"));
-            var policy = File.ReadAllText(Path.Combine(_deployment.ClusterFolder, "network.yaml"));
+            Assert.Equal("", await Deployment.RunAsync("publish", setting));
+            var proxy = File.ReadAllText(Path.Combine(Deployment.ClusterFolder, "proxy.yaml"));
+            var policy = File.ReadAllText(Path.Combine(Deployment.ClusterFolder, "network.yaml"));
             Assert.Equal(isOpen, proxy.Contains("\"remotingAccessAddr\": \"mq.example.com\"", StringComparison.Ordinal));
             Assert.Equal(isOpen, proxy.Contains("type: LoadBalancer", StringComparison.Ordinal));
             Assert.Equal(isOpen, policy.Contains("- ports:\n        - port: 8080\n        - port: 8081\n", StringComparison.Ordinal));
@@ -114,14 +107,14 @@ public sealed class KubernetesDeployTests : IDisposable
     [Fact]
     public async Task A_cluster_that_was_applied_by_hand_stays_as_it_is()
     {
-        await _deployment.RunAsync("publish");
-        _kubernetes.Answer("kubectl create namespace rocketmq");
-        _kubernetes.Answer("kubectl -n rocketmq apply -k OUT");
-        var warning = await _deployment.RunAsync();
+        await Deployment.RunAsync("publish");
+        Kubernetes.Answer("kubectl create namespace rocketmq");
+        Kubernetes.Answer("kubectl -n rocketmq apply -k OUT");
+        var warning = await Deployment.RunAsync();
         Assert.Contains("leaves rocketmq as it is: it was applied by hand", warning, StringComparison.Ordinal);
         Assert.Equal([Services], Changes);
-        _kubernetes.Answer(warning.Split(", run ")[^1]);
-        await _deployment.DeploysAsync();
+        Kubernetes.Answer(warning.Split(", run ")[^1]);
+        await Deployment.DeploysAsync();
     }
 
     [Theory]
@@ -130,34 +123,34 @@ public sealed class KubernetesDeployTests : IDisposable
     public async Task Old_rights_go_after_the_services_and_with_each_apply_by_hand(int exitCode, string log, string warning)
     {
         const string Keeps = "SETUP_KEEPS_RIGHTS";
-        _kubernetes.Shape = static cluster => cluster.WithAuthentication();
-        _kubernetes.Log = new(exitCode, log, "");
-        Assert.Contains(warning, await _deployment.RunAsync());
-        Assert.Equal([true, false], _kubernetes.Created.Select(static job => job.Contains(Keeps)));
+        Kubernetes.Shape = static cluster => cluster.WithAuthentication();
+        Kubernetes.Log = new(exitCode, log, "");
+        Assert.Contains(warning, await Deployment.RunAsync());
+        Assert.Equal([true, false], Kubernetes.Created.Select(static job => job.Contains(Keeps)));
         Assert.Single(Changes.SkipWhile(static call => call != Services), static call => call.Contains("create -f"));
-        _kubernetes.Answer("kubectl -n rocketmq apply -k OUT");
-        Assert.DoesNotContain(Keeps, _kubernetes.All("Job").Single(static job => job.Name != "setup-deployment").Text);
+        Kubernetes.Answer("kubectl -n rocketmq apply -k OUT");
+        Assert.DoesNotContain(Keeps, Kubernetes.All("Job").Single(static job => job.Name != "setup-deployment").Text);
     }
 
     [Fact]
     public async Task With_ACL_1_a_fresh_checkout_must_have_the_secret_of_each_account()
     {
-        _kubernetes.Shape = static cluster => cluster.WithRelease("4.9.8").WithAuthentication();
+        Kubernetes.Shape = static cluster => cluster.WithRelease("4.9.8").WithAuthentication();
         string[] names = ["nodes", "administrator", "application", "service-shop"];
         string[] secrets = [.. names.Select(static name => $"--Parameters:rocketmq-{name}-secret={name}-0123456789")];
-        await _deployment.DeploysAsync(secrets);
-        File.Delete(Path.Combine(_deployment.ClusterFolder, "secrets.env"));
-        await _deployment.RefusesAsync("runs with other secrets", [.. secrets[..^1], secrets[^1] + "x"]);
-        await _deployment.DeploysAsync(secrets);
+        await Deployment.DeploysAsync(secrets);
+        File.Delete(Path.Combine(Deployment.ClusterFolder, "secrets.env"));
+        await Deployment.RefusesAsync("runs with other secrets", [.. secrets[..^1], secrets[^1] + "x"]);
+        await Deployment.DeploysAsync(secrets);
     }
 
     [Fact]
     public async Task Without_kubectl_only_a_cluster_that_was_published_before_is_taken_to_run()
     {
-        _kubernetes.Override = static _ => ProgramAnswer.Missing("kubectl");
-        await _deployment.RefusesAsync("kubectl is not in PATH; to deploy only the services, call WithoutDeployment");
-        await _deployment.RunAsync("publish");
-        Assert.Contains("leaves rocketmq as it is: kubectl can't read", await _deployment.RunAsync(), StringComparison.Ordinal);
+        Kubernetes.Override = static _ => ProgramAnswer.Missing("kubectl");
+        await Deployment.RefusesAsync("kubectl is not in PATH; to deploy only the services, call WithoutDeployment");
+        await Deployment.RunAsync("publish");
+        Assert.Contains("leaves rocketmq as it is: kubectl can't read", await Deployment.RunAsync(), StringComparison.Ordinal);
         Assert.Equal([Services], Changes);
     }
 }

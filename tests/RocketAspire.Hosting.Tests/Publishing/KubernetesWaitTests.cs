@@ -6,26 +6,17 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>Which waits of a deployment end early, and how the user goes on from there.</summary>
-public sealed class KubernetesWaitTests : IDisposable
+public sealed class KubernetesWaitTests : KubernetesDeployCase
 {
     private const string Sharing = "RocketMQ:rocketmq:SharedMachines=true";
-    private const string Pending = "{phase: Pending}";
-
-    private static readonly ProgramAnswer Messages = new(1, "", "command terminated with exit code 1");
-
-    private readonly FakeKubernetes _kubernetes = new();
-
-    private TestDeployment Deployment => _kubernetes.Deployment;
-
-    public void Dispose() => _kubernetes.Dispose();
 
     [Fact]
     public async Task A_broker_that_refuses_its_store_ends_the_deployment_at_once_with_the_next_command()
     {
-        _kubernetes.Log = new(0, "refused: broker-a has an empty store; run rocketmq recover FOLDER broker-a\n", "");
-        _kubernetes.Trouble = static one => one.Name == "broker-a-0" ? "{phase: Running}" : null;
+        Kubernetes.Log = new(0, "refused: broker-a has an empty store; run rocketmq recover FOLDER broker-a\n", "");
+        Kubernetes.Trouble = static one => one.Name == "broker-a-0" ? "{phase: Running}" : null;
         await Deployment.RefusesAsync("broker-a-0 doesn't start: broker-a has an empty store; run rocketmq recover ");
-        Assert.InRange(_kubernetes.Seconds, 0, 29);
+        Assert.InRange(Kubernetes.Seconds, 0, 29);
     }
 
     [Theory]
@@ -34,13 +25,13 @@ public sealed class KubernetesWaitTests : IDisposable
     public async Task After_the_stop_on_one_machine_shared_machines_or_one_broker_deploy(string setting, string topology, int pods)
     {
         await StopOnOneMachineAsync();
-        _kubernetes.Shape = cluster => cluster.WithTopology(topology).WithNameServers(pods / 2);
+        Kubernetes.Shape = cluster => cluster.WithTopology(topology).WithNameServers(pods / 2);
         Assert.Contains("holds no message, so all its nodes are replaced", await Deployment.RunAsync("deploy", "--" + setting));
         Assert.Equal(Services, Deployment.Calls[^1]);
-        Assert.Equal(pods, _kubernetes.All("Pod").Count);
-        Assert.Equal(6, _kubernetes.All("PersistentVolumeClaim").Count);
+        Assert.Equal(pods, Kubernetes.All("Pod").Count);
+        Assert.Equal(6, Kubernetes.All("PersistentVolumeClaim").Count);
         foreach (var kind in (string[])["Deployment", "Service", "ConfigMap", "PodDisruptionBudget"])
-            Assert.Equal(setting == Sharing, _kubernetes.All(kind).Exists(static one => one.Name == "proxy"));
+            Assert.Equal(setting == Sharing, Kubernetes.All(kind).Exists(static one => one.Name == "proxy"));
     }
 
     [Fact]
@@ -49,10 +40,10 @@ public sealed class KubernetesWaitTests : IDisposable
         const string Deletion = "kubectl -n rocketmq delete pod broker-a-0";
         const string Retry = "kubectl -n rocketmq delete pods -l app.kubernetes.io/name=rocketmq --field-selector status.phase=Pending";
         await StopOnOneMachineAsync();
-        _kubernetes.Store = Messages;
+        Kubernetes.Store = Messages;
         await Deployment.RefusesAsync($"run {Deletion} and {Retry}", "--" + Sharing);
-        _kubernetes.Answer(Deletion);
-        _kubernetes.Answer(Retry);
+        Kubernetes.Answer(Deletion);
+        Kubernetes.Answer(Retry);
         await Deployment.DeploysAsync();
     }
 
@@ -61,40 +52,40 @@ public sealed class KubernetesWaitTests : IDisposable
     {
         const string Refusal = "would lose their messages";
         await StopOnOneMachineAsync();
-        _kubernetes.Shape = static _ => { };
-        _kubernetes.Override = static call => call.Contains("exec broker-a-0") ? Says() : null;
+        Kubernetes.Shape = static _ => { };
+        Kubernetes.Override = static call => call.Contains("exec broker-a-0") ? Says() : null;
         await Deployment.RefusesAsync(Refusal);
 
-        _kubernetes.Override = call => call.Contains("logs") && _kubernetes.Created[^1].Contains("data-broker-a-0") ? Says() : null;
+        Kubernetes.Override = call => call.Contains("logs") && Kubernetes.Created[^1].Contains("data-broker-a-0") ? Says() : null;
         await Deployment.RefusesAsync("no longer confirms");
-        Assert.All(_kubernetes.All("StatefulSet"), static set => Assert.Equal(3, set["spec", "replicas"].Number));
+        Assert.All(Kubernetes.All("StatefulSet"), static set => Assert.Equal(3, set["spec", "replicas"].Number));
 
-        _kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: retired, labels: {app.kubernetes.io/name: rocketmq}}}");
-        _kubernetes.Override = call => call.Contains("logs") && _kubernetes.Created[^1].Contains("retired") ? Messages : null;
+        Kubernetes.Add("rocketmq", "{kind: PersistentVolumeClaim, metadata: {name: retired, labels: {app.kubernetes.io/name: rocketmq}}}");
+        Kubernetes.Override = call => call.Contains("logs") && Kubernetes.Created[^1].Contains("retired") ? Messages : null;
         await Deployment.RefusesAsync(Refusal);
-        Assert.All(_kubernetes.All("Pod"), static pod => Assert.True(pod.IsNode));
+        Assert.All(Kubernetes.All("Pod"), static pod => Assert.True(pod.IsNode));
     }
 
     [Fact]
     public async Task A_claim_that_was_never_bound_is_not_read_and_another_class_needs_a_new_cluster()
     {
-        _kubernetes.Store = Messages;
-        _kubernetes.Trouble = static one => one.IsClaim || one.IsNode ? Pending : null;
-        _kubernetes.Events = "data-broker-a-0 ProvisioningFailed storageclass typo not found";
+        Kubernetes.Store = Messages;
+        Kubernetes.Trouble = static one => one.IsClaim || one.IsNode ? Pending : null;
+        Kubernetes.Events = "data-broker-a-0 ProvisioningFailed storageclass typo not found";
         await Deployment.RefusesAsync("with RocketMQ:rocketmq:KubernetesNamespace and another -o", "--claim-class=typo");
         await Deployment.RefusesAsync("holds no message", "--proxy=false");
 
-        (_kubernetes.Trouble, Deployment.Output) = (static _ => null, "other");
+        (Kubernetes.Trouble, Deployment.Output) = (static _ => null, "other");
         await Deployment.DeploysAsync("--RocketMQ:rocketmq:ClaimClass=quick", "--RocketMQ:rocketmq:KubernetesNamespace=other");
-        Assert.Contains("quick", _kubernetes.All("StatefulSet", "other")[0].Text);
+        Assert.Contains("quick", Kubernetes.All("StatefulSet", "other")[0].Text);
     }
 
     [Fact]
     public async Task A_server_that_falls_silent_ends_the_wait()
     {
-        _kubernetes.Override = static call => call.Contains(" wait ") ? throw new OperationCanceledException() : null;
+        Kubernetes.Override = static call => call.Contains(" wait ") ? throw new OperationCanceledException() : null;
         await Deployment.RefusesAsync("didn't end within 60 s");
-        Assert.Empty(_kubernetes.All("Job"));
+        Assert.Empty(Kubernetes.All("Job"));
     }
 
     [Fact]
@@ -109,14 +100,14 @@ public sealed class KubernetesWaitTests : IDisposable
             {
                 if (words.Contains("wait")) await cancellation.CancelAsync();
                 token.ThrowIfCancellationRequested();
-                return _kubernetes.Answer(string.Join(' ', words));
+                return Kubernetes.Answer(string.Join(' ', words));
             },
         };
-        var scope = new KubernetesDriver(kubectl, _kubernetes);
+        var scope = new KubernetesDriver(kubectl, Kubernetes);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new KubernetesSetup(scope, "rocketmq", Note)
             .RunAsync("{kind: Job, metadata: {name: setup-deployment}}", new(scope, null!, [], Note)));
-        Assert.Single(_kubernetes.Created);
-        Assert.Empty(_kubernetes.All("Job"));
+        Assert.Single(Kubernetes.Created);
+        Assert.Empty(Kubernetes.All("Job"));
         Assert.Equal(["done"], lines);
 
         Task Note(string line)
@@ -129,24 +120,24 @@ public sealed class KubernetesWaitTests : IDisposable
     [Fact]
     public async Task A_folder_of_a_machine_is_read_only_on_that_machine()
     {
-        _kubernetes.Volume = "folder";
-        _kubernetes.Add("rocketmq", "{kind: PersistentVolume, metadata: {name: folder}, spec: {hostPath: {path: /data}}}");
-        _kubernetes.Add("rocketmq", "{kind: Node, metadata: {name: machine}}");
-        _kubernetes.Add("rocketmq", "{kind: Node, metadata: {name: other}}");
+        Kubernetes.Volume = "folder";
+        Kubernetes.Add("rocketmq", "{kind: PersistentVolume, metadata: {name: folder}, spec: {hostPath: {path: /data}}}");
+        Kubernetes.Add("rocketmq", "{kind: Node, metadata: {name: machine}}");
+        Kubernetes.Add("rocketmq", "{kind: Node, metadata: {name: other}}");
         await StopOnOneMachineAsync();
-        _kubernetes.Shape = static _ => { };
+        Kubernetes.Shape = static _ => { };
         await Deployment.RefusesAsync("data-broker-a-1 is a folder on an unknown machine");
-        _kubernetes.Answer("kubectl -n rocketmq delete node other");
+        Kubernetes.Answer("kubectl -n rocketmq delete node other");
         Assert.Contains("all its nodes are replaced", await Deployment.RunAsync());
-        Assert.Contains("nodeName: machine", _kubernetes.Created.Single(static pod => pod.Contains("data-broker-a-0")));
+        Assert.Contains("nodeName: machine", Kubernetes.Created.Single(static pod => pod.Contains("data-broker-a-0")));
     }
 
     [Fact]
     public async Task No_node_stops_when_the_reader_is_forbidden()
     {
         await Deployment.DeploysAsync();
-        _kubernetes.Shape = static cluster => cluster.WithTopology("dledger");
-        _kubernetes.Override = static call => call.Contains(" create ") ? new(1, "", "Forbidden: a policy") : null;
+        Kubernetes.Shape = static cluster => cluster.WithTopology("dledger");
+        Kubernetes.Override = static call => call.Contains(" create ") ? new(1, "", "Forbidden: a policy") : null;
         await Deployment.RefusesAsync("Forbidden: a policy");
         Assert.DoesNotContain(Deployment.Calls, static call => call.Contains(" scale "));
     }
@@ -154,12 +145,12 @@ public sealed class KubernetesWaitTests : IDisposable
     [Fact]
     public async Task Only_lasting_errors_end_a_wait_and_a_complete_job_needs_no_successful_wait()
     {
-        _kubernetes.Trouble = one => one.Kind != "Job" ? null
-            : _kubernetes.Seconds < 90 ? "{active: 1}" : "{conditions: [{type: Complete, status: 'True'}]}";
-        _kubernetes.Override = call =>
-            _kubernetes.Seconds is > 0 and < 30 || call.Contains(",deployments") ? new(1, "", "connection refused") : null;
+        Kubernetes.Trouble = one => one.Kind != "Job" ? null
+            : Kubernetes.Seconds < 90 ? "{active: 1}" : "{conditions: [{type: Complete, status: 'True'}]}";
+        Kubernetes.Override = call =>
+            Kubernetes.Seconds is > 0 and < 30 || call.Contains(",deployments") ? new(1, "", "connection refused") : null;
         await Deployment.DeploysAsync("--proxy=false");
-        _kubernetes.Override = static call => call.Contains("job/") ? new(1, "", "connection refused") : null;
+        Kubernetes.Override = static call => call.Contains("job/") ? new(1, "", "connection refused") : null;
         await Deployment.RefusesAsync("connection refused");
     }
 
@@ -167,21 +158,21 @@ public sealed class KubernetesWaitTests : IDisposable
     public async Task An_attempt_without_a_leader_is_repeated_only_while_a_broker_starts()
     {
         const string Words = "don't list all nodes and a master";
-        _kubernetes.Log = Says($"setup.sh: the name servers {Words} of broker-a");
-        _kubernetes.Trouble = one => one.Kind == "Job" && _kubernetes.Seconds != 20 ? "{active: 1}"
-            : one.IsNode && _kubernetes.Seconds < 10 ? Pending : null;
+        Kubernetes.Log = Says($"setup.sh: the name servers {Words} of broker-a");
+        Kubernetes.Trouble = one => one.Kind == "Job" && Kubernetes.Seconds != 20 ? "{active: 1}"
+            : one.IsNode && Kubernetes.Seconds < 10 ? Pending : null;
         await Deployment.DeploysAsync();
-        _kubernetes.Trouble = static one => one.Kind == "Job" ? "{active: 1}" : null;
+        Kubernetes.Trouble = static one => one.Kind == "Job" ? "{active: 1}" : null;
         await Deployment.RefusesAsync(Words);
-        Assert.Equal(25, _kubernetes.Seconds);
+        Assert.Equal(25, Kubernetes.Seconds);
         Assert.Contains(Words, File.ReadAllText(Path.Combine(Deployment.ClusterFolder, "setup.yaml")));
     }
 
     /// <summary>The rule of the pod that has the machine keeps the others away too.</summary>
     private async Task StopOnOneMachineAsync()
     {
-        _kubernetes.Shape = static cluster => cluster.WithTopology("dledger").WithNameServers(3);
-        _kubernetes.Trouble = one => one.Name is "broker-a-1" or "broker-a-2" && (IsStrict(one) || IsStrict(_kubernetes.All("Pod")[0]))
+        Kubernetes.Shape = static cluster => cluster.WithTopology("dledger").WithNameServers(3);
+        Kubernetes.Trouble = one => one.Name is "broker-a-1" or "broker-a-2" && (IsStrict(one) || IsStrict(Kubernetes.All("Pod")[0]))
             ? Unschedulable("1 node(s) didn't match pod anti-affinity rules.")
             : null;
         await Deployment.RefusesAsync(

@@ -131,7 +131,7 @@ public sealed class FastJsonTests
         json.Key("e");
         json.StartObject();
         json.EndObject();
-        json.Property("f", []);
+        json.Property("f", Array.Empty<string>());
         json.EndObject();
 
         Assert.Equal(expected, json.ToString());

@@ -30,7 +30,7 @@ public sealed class GroupRetryPolicyTests
         const string Text =
             """{"customizedRetryPolicy":{"next":[1,2]},"exponentialRetryPolicy":{"initial":3,"max":4,"multiplier":5},"type":"EXPONENTIAL"}""";
         var json = new FastJsonWriter();
-        GroupRetryPolicy.Read(FastJson.Parse(System.Text.Encoding.UTF8.GetBytes(Text))).Write(json);
+        json.Value(GroupRetryPolicy.Read(FastJson.Parse(System.Text.Encoding.UTF8.GetBytes(Text))));
         Assert.Equal(Text, json.ToString());
     }
 }

@@ -36,7 +36,7 @@ public sealed class SettingsLimitTests
         content.AsSpan().Fill((byte)'a');
         var before = GC.GetAllocatedBytesForCurrentThread();
         var file = SettingsFile.Read(content, SettingsCatalogue.Broker);
-        Assert.Equal("size: has 1048577 bytes, and a settings file has at most 1048576", file.Failure?.ToString());
+        Assert.Equal("size: a settings file has at most 1048576 bytes", file.Failure?.ToString());
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
     }
 

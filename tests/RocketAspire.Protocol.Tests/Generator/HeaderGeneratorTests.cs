@@ -30,7 +30,7 @@ public sealed class HeaderGeneratorTests
     [InlineData("int Size, [Field(\"size\")] int Length", "RAH003", "Length has the name 'size', which another field of this header has too")]
     public void A_wrong_field_is_the_only_error_and_says_what_to_do(string fields, string id, string text)
     {
-        var error = Assert.Single(ErrorsOf($"[Header] public sealed partial record Sample({fields});"));
+        var error = Assert.Single(ErrorsOf($"[Header] internal sealed partial record Sample({fields});"));
         Assert.Equal(id, error.Id);
         Assert.StartsWith(text, error.GetMessage(null), StringComparison.Ordinal);
         Assert.Equal("Sample.cs", error.Location.GetLineSpan().Path);
@@ -42,7 +42,7 @@ public sealed class HeaderGeneratorTests
         var error = Assert.Single(ErrorsOf(
             """
             [Header]
-            public sealed partial record Sample([Field(ShortName = "a")] string Topic, int Size)
+            internal sealed partial record Sample([Field(ShortName = "a")] string Topic, int Size)
             {
                 public partial ExtFields ToExtFieldsV2();
             }
@@ -55,7 +55,7 @@ public sealed class HeaderGeneratorTests
         Assert.Empty(ErrorsOf(
             """
             [Header]
-            public sealed partial record Sample(string Topic)
+            internal sealed partial record Sample(string Topic)
             {
                 [NotOnWire]
                 public DateTime Born { get; init; }
@@ -69,7 +69,7 @@ public sealed class HeaderGeneratorTests
     [Fact]
     public void An_edit_elsewhere_generates_nothing_again()
     {
-        var before = Compile("[Header] public sealed partial record Sample(string Topic, DateTime Wrong);");
+        var before = Compile("[Header] internal sealed partial record Sample(string Topic, DateTime Wrong);");
         var after = before.AddSyntaxTrees(CSharpSyntaxTree.ParseText("class Other;", Options, cancellationToken: Stop));
 
         var result = Driver().RunGenerators(before, Stop).RunGenerators(after, Stop).GetRunResult().Results.Single();

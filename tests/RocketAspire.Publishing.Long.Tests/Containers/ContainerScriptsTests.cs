@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Production.Publishing.Containers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -66,7 +67,7 @@ public sealed class ContainerScriptsTests : IDisposable
         Assert.Equal((143, 143), (broker.ExitCode, server.ExitCode));
         // What a broker that was killed leaves.
         Assert.False(File.Exists(_folder["store/abort"]), "the broker had no time to end");
-        Assert.False(OwnNodes.IsTaken(brokers), "the container ended before its broker");
+        Assert.True(PortCheck.IsFree(brokers), "the container ended before its broker");
         Assert.NotEqual(0, await HealthAsync("remoting", brokers, "broker"));
     }
 
@@ -135,20 +136,14 @@ public sealed class ContainerScriptsTests : IDisposable
 
     private Process Start(string launcher, string conf)
     {
-        var start = new ProcessStartInfo("sh", ["run-node.sh", launcher, "-c", _folder[conf]]) { WorkingDirectory = _folder.Path };
-        (start.Environment["HOME"], start.Environment["ROCKETMQ_HOME"], start.Environment["POD_IP"]) = (
-            _folder.Path,
-            _folder["rocketmq"],
-            "127.0.0.1"
-        );
-        return Process.Start(start)!;
+        Dictionary<string, string> variables =
+            new() { ["HOME"] = _folder.Path, ["ROCKETMQ_HOME"] = _folder["rocketmq"], ["POD_IP"] = "127.0.0.1" };
+        return Process.Start(Programs.Command(_folder.Path, variables, "sh", "run-node.sh", launcher, "-c", _folder[conf]))!;
     }
 
-    private static async Task StopAsync(Process process)
+    private static Task StopAsync(Process process)
     {
-        if (!process.HasExited)
-            await Programs.RunAsync("/", null, "sh", "-c", string.Create(CultureInfo.InvariantCulture, $"kill -s TERM {process.Id}"));
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await process.WaitForExitAsync(limit.Token);
+        if (!process.HasExited) process.AskToStop();
+        return process.EndedAsync();
     }
 }

@@ -30,11 +30,7 @@ internal sealed class GuardedContainer : IDisposable
 
     public string this[string name] => _folder[name];
 
-    public void Write(string name, string text = "")
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(_folder[name])!);
-        File.WriteAllText(_folder[name], text);
-    }
+    public void Write(string name, string text = "") => _folder.Write(name, text);
 
     public void Start(params string[] settings)
     {

@@ -64,7 +64,7 @@ public sealed class GuardedHostTests : IAsyncLifetime
     public async Task A_partial_copy_ends_the_node_with_the_code_after_which_systemd_gives_up()
     {
         await InstallAsync();
-        Write("root/data/rocketmq/broker-a/store/recovering");
+        _folder.Write("root/data/rocketmq/broker-a/store/recovering");
 
         var overridden = await RunAsync("start.sh", "--start-empty", "broker-a", "broker-a");
         var (code, _) = await RunAsync("run-node.sh", "mqbroker", _folder["root/etc/rocketmq/broker-a.properties"]);
@@ -80,16 +80,10 @@ public sealed class GuardedHostTests : IAsyncLifetime
         BrokerSetting[] ports = [new("broker-a-s", "haListenPort", $"{_slave.Port}")];
         var publisher = new PlanPublisher(_folder["out"], "hosts") { Hosts = "127.0.0.2,127.0.0.1" };
         publisher.Publish(PlanPublisher.Usual with { Settings = [.. ports] }, "image-tag=5.3.3", $"port-offset={FreePorts.Next() - 10911}");
-        Write(GuardedContainer.Jar);
-        Write("bin/mqnamesrv");
-        Write("bin/mqbroker", "touch \"$ROCKETMQ_HOME/launched\"");
+        _folder.Write(GuardedContainer.Jar);
+        _folder.Write("bin/mqnamesrv");
+        _folder.Write("bin/mqbroker", "touch \"$ROCKETMQ_HOME/launched\"");
         Assert.Equal(0, (await RunAsync("install.sh")).Code);
-    }
-
-    private void Write(string name, string text = "")
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(_folder[name])!);
-        File.WriteAllText(_folder[name], text);
     }
 
     private Task<(int Code, string Output)> RunAsync(params string[] words)

@@ -186,30 +186,10 @@ public sealed class HostFilesTests : FolderCase
     [Fact]
     public void Large_groups_are_spread_so_that_any_host_may_be_lost()
     {
-        for (var hosts = 3; hosts <= 7; hosts++)
-        {
-            Check(
-                new ClusterPlan
-                {
-                    ClusterName = "c",
-                    NameServers = 3,
-                    Groups = [new DLedgerGroup("x", 5), new DLedgerGroup("y", 7)],
-                },
-                hosts
-            );
-        }
-        for (var hosts = 2; hosts <= 6; hosts++)
-        {
-            Check(
-                new ClusterPlan
-                {
-                    ClusterName = "c",
-                    NameServers = 2,
-                    Groups = ClusterPlan.MasterSlave(3, 2, Replication.Sync),
-                },
-                hosts
-            );
-        }
+        var elected = new ClusterPlan { ClusterName = "c", NameServers = 3, Groups = [new DLedgerGroup("x", 5), new DLedgerGroup("y", 7)] };
+        var withSlaves = elected with { NameServers = 2, Groups = ClusterPlan.MasterSlave(3, 2, Replication.Sync) };
+        for (var hosts = 3; hosts <= 7; hosts++) Check(elected, hosts);
+        for (var hosts = 2; hosts <= 6; hosts++) Check(withSlaves, hosts);
     }
 
     private static void Check(ClusterPlan plan, int count)

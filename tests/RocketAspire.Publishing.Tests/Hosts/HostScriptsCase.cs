@@ -22,6 +22,8 @@ public abstract class HostScriptsCase : IDisposable
     private protected Dictionary<string, string> Prefix =>
         new() { ["PREFIX"] = Folder["root"], ["START_SECONDS"] = "20", ["STOP_SECONDS"] = "20" };
 
+    private protected Dictionary<string, string> PrefixAndHome => new(Prefix) { ["ROCKETMQ_HOME"] = Folder["rocketmq"] };
+
     public void Dispose()
     {
         _ports.Dispose();
@@ -36,16 +38,11 @@ public abstract class HostScriptsCase : IDisposable
             Folder["out"],
             ["--topology", "single", "--publish", "hosts", "--hosts", "127.0.0.1", "--port-offset", $"{_ports.Offset}"],
             static cluster => cluster.WithBrokerSetting("bindAddress", "127.0.0.1").WithBrokerSetting("metricsExporterType", "DISABLE"));
+        OwnNodes.MakeDistribution(Folder["rocketmq"]);
     }
 
-    private protected async Task<string> InstallAsync()
-    {
-        var environment = Prefix;
-        environment["ROCKETMQ_HOME"] = Folder["rocketmq"];
-        var (code, output) = await Programs.RunAsync(Host, environment, "sh", "install.sh");
-        Assert.True(code == 0, output);
-        return output;
-    }
+    private protected Task<string> InstallAsync() =>
+        Programs.RunAsync(Host, PrefixAndHome, "sh", "install.sh").SucceededAsync();
 
     private protected Task<(int Code, string Output)> RunAsync(string script, params string[] args) =>
         Programs.RunAsync(Host, Prefix, "sh", [script, .. args]);

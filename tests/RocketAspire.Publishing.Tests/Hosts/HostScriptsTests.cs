@@ -13,9 +13,8 @@ public sealed class HostScriptsTests : HostScriptsCase
         Published.To(Folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "127.0.0.1", "--image-tag", "4.9.8"],
             static cluster => cluster.WithAuthentication());
         OwnNodes.MakeDistribution(Folder["rocketmq"]);
-        var (environment, installed) = (Prefix, Folder["root/etc/rocketmq/secrets.env"]);
-        environment["ROCKETMQ_HOME"] = Folder["rocketmq"];
-        Assert.Equal(0, (await Programs.RunAsync(Host, environment, "sh", "install.sh")).Code);
+        var installed = Folder["root/etc/rocketmq/secrets.env"];
+        await InstallAsync();
         File.Delete(Path.Combine(Host, "secrets.env"));
 
         Assert.Equal(0, (await RunAsync("install.sh")).Code);
@@ -33,12 +32,10 @@ public sealed class HostScriptsTests : HostScriptsCase
     public async Task A_release_that_would_ignore_the_accounts_is_refused(string release, string key)
     {
         Publish();
-        OwnNodes.MakeDistribution(Folder["rocketmq"]);
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Folder["rocketmq/lib"]).FullName, $"rocketmq-common-{release}.jar"), "");
+        Folder.Write($"rocketmq/lib/rocketmq-common-{release}.jar");
         File.AppendAllText(Path.Combine(Host, "conf/broker-a.properties"), key + "=true\n");
         Assert.Equal(
             (2, $"install.sh: RocketMQ {release} would ignore the accounts of these settings; publish again with --image-tag {release}\n"),
-            await Programs.RunAsync(
-                Host, new Dictionary<string, string>(Prefix) { ["ROCKETMQ_HOME"] = Folder["rocketmq"] }, "sh", "install.sh"));
+            await Programs.RunAsync(Host, PrefixAndHome, "sh", "install.sh"));
     }
 }

@@ -186,11 +186,11 @@ public sealed class KubernetesTests : FolderCase
         Assert.Equal(
             "brokerName Broker_X: Kubernetes takes up to 52 lower-case letters, digits and hyphens, and other parts are called namesrv, "
                 + "proxy, dashboard, rocketmq-scripts, setup, network",
-            Refused(cluster => cluster.WithDLedger("Broker_X", 3))
+            RefusalOf("kubernetes", cluster => cluster.WithDLedger("Broker_X", 3))
         );
         Assert.Equal(
             "listenPort of broker-a-s: the pods of broker-a are of one set and need the ports of broker-a",
-            Refused(cluster => cluster.WithHostPort("broker-a-s", 12000))
+            RefusalOf("kubernetes", cluster => cluster.WithHostPort("broker-a-s", 12000))
         );
         Assert.Empty(Directory.EnumerateFileSystemEntries(Folder.Path));
     }
@@ -200,9 +200,6 @@ public sealed class KubernetesTests : FolderCase
         Assert.ThrowsAny<Exception>(() =>
             KubernetesYaml.LoadAllFromString("apiVersion: v1\nkind: Service\nmetadata:\n  name: a\nspec:\n  selektor: {}\n", strict: true)
         );
-
-    private string Refused(Action<Aspire.Hosting.ApplicationModel.IResourceBuilder<RocketMQClusterResource>> shape) =>
-        Assert.Throws<RocketMQSettingException>(() => Published.To(Folder["out"], ["--publish", "kubernetes"], shape)).Message;
 
     private static void AssertProbe(V1Probe probe, V1Container container)
     {

@@ -4,6 +4,7 @@ using RocketAspire.Hosting.Publishing;
 using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Renewal;
 
@@ -178,18 +179,12 @@ public sealed class AdoptionTests : FolderCase
 
     private static string Broker(string name) => $"brokerName={name}\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/srv/{name}\n";
 
-    private void Write(string name, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(Folder["files/" + name])!);
-        File.WriteAllText(Folder["files/" + name], text);
-    }
+    private void Write(string name, string text) => Folder.Write("files/" + name, text);
 
     private AdoptedCluster AdoptAndPublish(string files, string release = "5.3.3")
     {
         var adopted = Adopt(files, release);
-        Directory.CreateDirectory(Folder["out"]);
-        File.WriteAllText(Folder["out/" + RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(Folder["out"], "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
+        var publisher = PlanPublisher.Adopting(Out, adopted);
 
         Assert.DoesNotContain("adds",
             publisher.Publish(adopted.Plan with { ClusterName = "rocketmq-cluster" }).Replace("true adds one", ""));

@@ -30,7 +30,7 @@ public sealed class DurableByDefaultTests : FolderCase
     [Fact]
     public void A_master_acknowledges_alone_only_while_its_user_says_so()
     {
-        Assert.Contains("acknowledges with one copy", _publisher.Publish(With("enableAutoInSyncReplicas", "true")));
+        Assert.Contains("acknowledges with one copy", _publisher.Publish(PlanPublisher.With("enableAutoInSyncReplicas", "true")));
         Assert.Equal(["true", "true", "true", "12000"], ValuesOf("broker-b", OfLoneMaster));
         Assert.Equal([null], ValuesOf("broker-b-s", ["enableSlaveActingMaster"]));
 
@@ -56,28 +56,26 @@ public sealed class DurableByDefaultTests : FolderCase
     [InlineData("cleanFileForciblyEnable", "false", "true")]
     public void A_retention_shrinks_only_to_a_value_that_the_user_sets(string key, string longer, string shorter)
     {
-        _publisher.Publish(With(key, longer));
+        _publisher.Publish(PlanPublisher.With(key, longer));
         _publisher.Hosts += ",10.0.0.3";
 
         var summary = _publisher.Publish(PlanPublisher.Usual with { Groups = ClusterPlan.MasterSlave(2, 2, Replication.Sync) });
 
         Assert.Contains($"keep {key}={longer}; to delete messages earlier, set the new value", summary);
         Assert.Equal([longer], ValuesOfBrokers(key));
-        _publisher.Publish(With(key, shorter));
+        _publisher.Publish(PlanPublisher.With(key, shorter));
         Assert.Equal([shorter], ValuesOfBrokers(key));
     }
 
     [Fact]
     public void A_shorter_retention_returns_to_the_default_with_its_line()
     {
-        _publisher.Publish(With("fileReservedTime", "24"));
+        _publisher.Publish(PlanPublisher.With("fileReservedTime", "24"));
 
         _publisher.Publish(PlanPublisher.Usual);
 
         Assert.Equal(["120"], ValuesOfBrokers("fileReservedTime"));
     }
-
-    private static ClusterPlan With(string key, string value) => PlanPublisher.Usual with { Settings = [new(null, key, value)] };
 
     private IEnumerable<string?> ValuesOf(string node, string[] keys) => keys.Select(_publisher.Record.Find(node)!.Settings.Get);
 

@@ -11,8 +11,6 @@ public sealed class EditedFolderTests : FolderCase
 {
     private const string Administrator = "ROCKETMQ_ADMINISTRATOR_SECRET";
 
-    private string Out => Folder["out"];
-
     [Theory]
     [InlineData("compose", ".env")]
     [InlineData("kubernetes", "secrets.env")]
@@ -112,8 +110,7 @@ public sealed class EditedFolderTests : FolderCase
         Assert.Equal("broker-a.yaml", Assert.Single(withBudget).Path);
     }
 
-    private string PublishWithAccounts(string kind) =>
-        Published.To(Out, ["--publish", .. kind.Split(' ')], static cluster => cluster.WithAuthentication());
+    private string PublishWithAccounts(string kind) => PublishAs(kind, static cluster => cluster.WithAuthentication());
 
     private void Edit(string file, string pattern, string replacement)
     {

@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
+using RocketAspire.Production.Adoption;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Records;
 
@@ -22,6 +23,17 @@ internal sealed class PlanPublisher(string folder, string kind)
 
     /// <summary>Whether it publishes as a deployment does.</summary>
     public bool CarriesFiles { get; init; }
+
+    /// <summary>The usual plan with one setting for all brokers.</summary>
+    public static ClusterPlan With(string key, string value) => Usual with { Settings = [new(null, key, value)] };
+
+    /// <summary>Begins a folder with the record of an adopted cluster.</summary>
+    public static PlanPublisher Adopting(string folder, AdoptedCluster adopted)
+    {
+        Directory.CreateDirectory(folder);
+        File.WriteAllText(Path.Combine(folder, RecordFile.Name), RecordFile.Write(adopted.Record));
+        return new(folder, "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
+    }
 
     /// <param name="switches">Each of the form <c>name=value</c>.</param>
     /// <returns>The summary.</returns>

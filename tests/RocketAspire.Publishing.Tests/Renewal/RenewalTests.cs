@@ -10,10 +10,6 @@ public sealed class RenewalTests : FolderCase
 {
     private const string ThreeHosts = "hosts=10.0.0.1,10.0.0.2,10.0.0.3";
 
-    public static TheoryData<string> Kinds => ["hosts", "compose", "kubernetes"];
-
-    private string Out => Folder["out"];
-
     [Theory]
     [MemberData(nameof(Kinds))]
     public void The_same_plan_changes_no_file_and_restarts_no_node(string kind)
@@ -199,22 +195,18 @@ public sealed class RenewalTests : FolderCase
     [Fact]
     public void Secrets_stay_and_a_checkout_without_them_is_refused()
     {
-        string[] args = ["--publish", "compose"];
-        Published.To(Out, args, static cluster => cluster.WithAuthentication());
+        PublishAs("compose", static cluster => cluster.WithAuthentication());
         var secrets = SecretsFile.Read(Out);
-        Published.To(Out, args, static cluster => cluster.WithAuthentication());
+        PublishAs("compose", static cluster => cluster.WithAuthentication());
         Assert.Equal(secrets, SecretsFile.Read(Out));
         Assert.All(secrets.Values, secret => Assert.DoesNotContain(secret, File.ReadAllText(Path.Combine(Out, "rocketmq-record.yml"))));
 
-        var summary =
-            Published.To(Out, [.. args, "--Parameters:rocketmq-nodes-secret=a-new-secret"], static one => one.WithAuthentication());
+        var summary = PublishAs("compose --Parameters:rocketmq-nodes-secret=a-new-secret", static one => one.WithAuthentication());
         Assert.Contains("must restart: broker-a", summary);
         Assert.Equal(secrets[PublishedSecrets.SecretVariable], SecretsFile.Read(Out)[PublishedSecrets.FormerSecretVariable]);
 
         File.Delete(Path.Combine(Out, ".env"));
-        var refusal =
-            Assert.Throws<RocketMQSettingException>(() => Published.To(Out, args, static cluster => cluster.WithAuthentication()));
-        Assert.StartsWith(".env lacks ROCKETMQ_NODES_SECRET", refusal.Message);
+        Assert.StartsWith(".env lacks ROCKETMQ_NODES_SECRET", RefusalOf("compose", static cluster => cluster.WithAuthentication()));
     }
 
     [Fact]
@@ -231,9 +223,8 @@ public sealed class RenewalTests : FolderCase
 
     [Fact]
     public void Two_clusters_can_t_share_a_Compose_project() =>
-        Assert.Contains("share their volumes", Assert.Throws<RocketMQSettingException>(
-        () => Published.To(Out, ["--publish", "compose", "--compose-project", "x"], static one => one.ApplicationBuilder.AddRocketMQ("b")))
-        .Message);
+        Assert.Contains(
+            "share their volumes", RefusalOf("compose --compose-project x", static one => one.ApplicationBuilder.AddRocketMQ("b")));
 
     [Fact]
     public void A_second_cluster_leaves_the_first_where_it_is()

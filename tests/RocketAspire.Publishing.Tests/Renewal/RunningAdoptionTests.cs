@@ -84,8 +84,7 @@ public sealed class RunningAdoptionTests : FolderCase
     public void The_summary_lists_heaps_added_settings_with_their_reasons_and_the_defaults_of_a_new_release()
     {
         var adopted = Adopt(new(4, 7, 0), DefaultsOf47, "-Xms8g -Xmx8g");
-        File.WriteAllText(Folder[RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(Folder.Path, "hosts") { Hosts = "10.0.0.1" };
+        var publisher = PlanPublisher.Adopting(Folder.Path, adopted);
 
         var (first, upgrade) = (publisher.Publish(adopted.Plan), publisher.Publish(adopted.Plan, "image-tag=5.3.3"));
 
@@ -115,8 +114,7 @@ public sealed class RunningAdoptionTests : FolderCase
     public void The_reported_home_reaches_the_installation_until_the_release_changes()
     {
         var adopted = Adopt(new(4, 7, 0), "rocketmqHome=/srv/rocketmq-4.7.0/", null);
-        File.WriteAllText(Folder[RecordFile.Name], RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(Folder.Path, "hosts") { Hosts = "10.0.0.1" };
+        var publisher = PlanPublisher.Adopting(Folder.Path, adopted);
 
         publisher.Publish(adopted.Plan);
         publisher.Publish(adopted.Plan);

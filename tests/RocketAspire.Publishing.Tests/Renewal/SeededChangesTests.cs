@@ -7,7 +7,7 @@ namespace RocketAspire.Publishing.Tests.Renewal;
 public sealed class SeededChangesTests : FolderCase
 {
     [Theory]
-    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    [MemberData(nameof(Kinds))]
     public void No_sequence_separates_a_node_from_its_data(string kind) => Assert.True(Run(kind, seed: 1, steps: 12) > 0);
 
     private static BrokerGroup AnyGroup(Random random, string name) => random.Next(4) switch

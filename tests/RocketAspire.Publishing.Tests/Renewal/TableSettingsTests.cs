@@ -8,10 +8,6 @@ namespace RocketAspire.Publishing.Tests.Renewal;
 /// <summary>No publish makes a recorded broker read its offsets, topics, groups or accounts from another place.</summary>
 public sealed class TableSettingsTests : FolderCase
 {
-    public static TheoryData<string> Kinds => ["hosts", "compose", "kubernetes"];
-
-    private string Out => Folder["out"];
-
     [Theory]
     [MemberData(nameof(Kinds))]
     public void An_upgrade_to_5_5_leaves_the_offsets_in_their_file(string kind)
@@ -32,9 +28,7 @@ public sealed class TableSettingsTests : FolderCase
     public void An_adopted_cluster_keeps_its_offsets_file(string? release)
     {
         var adopted = new AdoptedCluster(HandWrittenFiles.Read(Path.Combine(AppContext.BaseDirectory, "Reference", "2m-2s-sync"), release));
-        Directory.CreateDirectory(Out);
-        File.WriteAllText(Path.Combine(Out, RecordFile.Name), RecordFile.Write(adopted.Record));
-        var publisher = new PlanPublisher(Out, "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
+        var publisher = Adopting(Out, adopted);
 
         publisher.Publish(adopted.Plan);
 
@@ -116,8 +110,6 @@ public sealed class TableSettingsTests : FolderCase
 
         Assert.Equal([null, "v2"], ValuesOf(publisher, "configManagerVersion"));
     }
-
-    private static ClusterPlan With(string key, string value) => Usual with { Settings = [new(null, key, value)] };
 
     private static List<string?> ValuesOf(PlanPublisher publisher, string key) =>
         [.. publisher.Record.Nodes.Where(static node => !node.IsNameServer).Select(node => node.Settings.Get(key)).Distinct()];

@@ -36,6 +36,16 @@ internal static class Wire
         return answer;
     }
 
+    public static Task CommitAsync(this Scenario scenario, string group, string topic, long offset) => scenario.DemandAsync(
+        RequestCode.UpdateConsumerOffset, new UpdateConsumerOffsetRequestHeader(group, topic, 0, offset).ToExtFields());
+
+    /// <summary>The client ids of a group's members, sorted.</summary>
+    public static async Task<List<string>> MembersAsync(this Scenario scenario, string group)
+    {
+        var answer = await scenario.DemandAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader(group).ToExtFields());
+        return [.. ConsumerIdList.Decode(answer.Body.Span).ClientIds.Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>Sends one message and insists that it is stored.</summary>
     public static async Task<SendResult> SendAsync(
         this Scenario scenario,

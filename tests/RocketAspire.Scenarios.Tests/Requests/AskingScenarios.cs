@@ -160,10 +160,7 @@ internal static class AskingScenarios
         Assert.Equal([new(new(topic, scenario.Cluster.BrokerName, 0), new TopicOffset(0, 3, last.StoreTimestamp))], stats.Queues);
 
         await scenario.HeartbeatAsync(scenario.NewClient(), "c1", group, topic);
-        await scenario.DemandAsync(
-            RequestCode.UpdateConsumerOffset,
-            new UpdateConsumerOffsetRequestHeader(group, topic, 0, 1).ToExtFields()
-        );
+        await scenario.CommitAsync(group, topic, 1);
         var consumed = ConsumeStats.Decode(
             (await scenario.DemandAsync(RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(group, topic).ToExtFields()))
                 .Body

@@ -51,22 +51,14 @@ internal static class ConsumerScenarios
         var before = notices.Seen.Count(IsOurs);
         await scenario.HeartbeatAsync(other, "c2", group, topic);
         await scenario.UntilAsync("a notice of the second", () => notices.Seen.Count(IsOurs) > before);
-        Assert.Equal(["c1", "c2"], await MembersAsync());
+        Assert.Equal(["c1", "c2"], await scenario.MembersAsync(group));
 
         before = notices.Seen.Count(IsOurs);
         await other.DisposeAsync();
         await scenario.UntilAsync("a notice of the loss", () => notices.Seen.Count(IsOurs) > before);
-        Assert.Equal(["c1"], await MembersAsync());
+        Assert.Equal(["c1"], await scenario.MembersAsync(group));
 
         bool IsOurs(RemotingCommand notice) => notice.ExtFields["consumerGroup"] == group;
-        async Task<IEnumerable<string>> MembersAsync() =>
-            ConsumerIdList
-                .Decode(
-                    (await scenario.DemandAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader(group).ToExtFields()))
-                        .Body
-                        .Span
-                )
-                .ClientIds.Order(StringComparer.Ordinal);
     }
 
     [Scenario(DirectOnly = true)]

@@ -71,8 +71,7 @@ internal static class LimitScenarios
     {
         var (topic, group) = (await scenario.TopicAsync(), await scenario.GroupAsync());
         for (var i = 0; i < 2; i++) await scenario.HeartbeatAsync(scenario.NewClient(), "same", group, topic);
-        var members = await scenario.DemandAsync(RequestCode.GetConsumerListByGroup, new ConsumerGroupRequestHeader(group).ToExtFields());
-        return $"{ConsumerIdList.Decode(members.Body.Span).ClientIds.Count} listed";
+        return $"{(await scenario.MembersAsync(group)).Count} listed";
     }
 
     /// <summary>Java's consumers do so when a send-back fails, and with the messages that an ordered consumer gives up.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Client;
+using RocketAspire.TestSupport.Load;
 
 namespace RocketAspire.TestSupport.AppHosts;
 
@@ -21,19 +22,9 @@ public static class RoundTrip
     {
         var sender = new MessageSender(connection);
         var masters = new List<string>();
+        await new RocketMQAdmin(connection).CreateOnMastersAsync(Topic, queues: 1, ct);
         foreach (var (name, address) in await MastersAsync(connection, ct))
         {
-            await new RocketMQAdmin(connection).CreateTopicAsync(
-                address,
-                new TopicConfig
-                {
-                    TopicName = Topic,
-                    ReadQueueNums = 1,
-                    WriteQueueNums = 1,
-                    Perm = PermName.ReadWrite,
-                },
-                ct
-            );
             var sent = await sender.SendAsync(
                 address,
                 new MessageQueue(Topic, name, 0),

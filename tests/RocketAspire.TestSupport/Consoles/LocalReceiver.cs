@@ -26,7 +26,6 @@ public sealed class LocalReceiver : IAsyncDisposable
     /// <summary>The header Content-Type of answers; null: none.</summary>
     public string? ContentType { get; set; }
 
-    /// <summary>The encoding of <see cref="Answer"/>, whatever the header says.</summary>
     public static async Task<LocalReceiver> StartAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -29,18 +29,7 @@ public sealed class MessagesData : IAsyncDisposable
             "broker-b"
         );
         var data = new MessagesData(cluster);
-        await cluster.Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig
-            {
-                TopicName = Topic,
-                ReadQueueNums = 4,
-                WriteQueueNums = 4,
-            },
-            cancellationToken: Ct
-        );
-        await Eventually.TrueAsync("a route to both brokers", async () =>
-            (await cluster.Admin.GetRouteAsync(Topic, Ct))?.QueueDatas.Count == 2
-        );
+        await cluster.TopicAsync(4, Topic);
         data.Producer = cluster.Own(
             await RocketMQProducer.StartAsync(
                 cluster.Producer("shop") with

@@ -10,13 +10,11 @@ public sealed class SampleData : IAsyncDisposable
     public const string Key = "order-7";
 
     private readonly RocketMQProducer _producer;
-    private readonly RocketMQConsumer _consumer;
 
-    private SampleData(EmbeddedCluster cluster, RocketMQProducer producer, RocketMQConsumer consumer)
+    private SampleData(EmbeddedCluster cluster, RocketMQProducer producer)
     {
         Cluster = cluster;
         _producer = producer;
-        _consumer = consumer;
     }
 
     public EmbeddedCluster Cluster { get; }
@@ -29,39 +27,11 @@ public sealed class SampleData : IAsyncDisposable
     public static async Task<SampleData> StartAsync()
     {
         var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
-        foreach (var name in (string[])[Topic, "payments", "shipments"])
-        {
-            await cluster.Admin.Topics.CreateOrUpdateAsync(
-                new TopicConfig
-                {
-                    TopicName = name,
-                    ReadQueueNums = 4,
-                    WriteQueueNums = 4,
-                },
-                cancellationToken: Ct
-            );
-        }
-        await cluster.Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig
-            {
-                TopicName = "ledger",
-                ReadQueueNums = 4,
-                WriteQueueNums = 4,
-                Attributes = new(StringComparer.Ordinal) { ["message.type"] = "FIFO" },
-            },
-            cancellationToken: Ct
-        );
+        foreach (var name in (string[])[Topic, "payments", "shipments"]) await cluster.TopicAsync(4, name);
+        await cluster.TopicAsync(4, "ledger", "FIFO");
         await cluster.Admin.Groups.CreateOrUpdateAsync(new SubscriptionGroupConfig { GroupName = "audit" }, cancellationToken: Ct);
-        await TestSupport.Eventually.TrueAsync("a route to both brokers", async () =>
-            (await cluster.Admin.GetRouteAsync(Topic, Ct))?.QueueDatas.Count == 2
-        );
-        var producer = await RocketMQProducer.StartAsync(cluster.Producer("shop"), Ct);
-        var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(Topic, Group),
-            static (_, _) => new ValueTask<ConsumeResult>(ConsumeResult.Success),
-            Ct
-        );
-        var data = new SampleData(cluster, producer, consumer);
+        cluster.Own(await RocketMQConsumer.StartAsync(cluster.Consumer(Topic, Group), static (_, _) => new(ConsumeResult.Success), Ct));
+        var data = new SampleData(cluster, cluster.Own(await RocketMQProducer.StartAsync(cluster.Producer("shop"), Ct)));
         await data.SendAsync(40);
         return data;
     }
@@ -84,10 +54,5 @@ public sealed class SampleData : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _consumer.DisposeAsync();
-        await _producer.DisposeAsync();
-        await Cluster.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

@@ -159,11 +159,7 @@ public sealed class ClosedTopicsTests : IAsyncLifetime
 
     private static bool IsChange(string line) => line.Split(' ')[0] is "closed" or "reopened";
 
-    private async Task DrainAsync(string group)
-    {
-        var drain = await ToolRun.OfAsync(_server, "broker", "drain", group, "--quiet", "1ms");
-        Assert.True(drain.ExitCode == 0, drain.Output + drain.Errors);
-    }
+    private Task<ToolRun> DrainAsync(string group) => ToolRun.DoneAsync(_server, "broker", "drain", group, "--quiet", "1ms");
 
     /// <summary>The command cleans up after no exception that it doesn't know, just as after a kill.</summary>
     private async Task KillDuringRestartAsync() => await Assert.ThrowsAsync<NotSupportedException>(() => RestartAsync(["broker-a"], said:

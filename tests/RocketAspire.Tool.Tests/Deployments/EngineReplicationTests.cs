@@ -60,9 +60,8 @@ public sealed class EngineReplicationTests : TemporaryFolderCase
     [Fact]
     public async Task Verify_names_a_declared_account_that_is_missing()
     {
-        await using var server = await RocketMQTestServer.StartAsync(
-            new() { AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await using var server = await GuardedServer.StartAsync(
+            new() { AclVersion = 2, Accounts = [new("shop-api", "shopwords")] });
         await EngineDeployment.RecordAsync(server, Folder, hasUsers: true);
         await File.WriteAllTextAsync(Folder[Publication.TopicsName], "accounts: [{name: billing}]", Ct);
 

@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -33,9 +32,8 @@ public sealed class MissingNodeTests : TemporaryFolderCase
     [InlineData("accounts: [{name: shop-api}]", ToolExit.Unreachable)]
     public async Task Apply_serves_the_other_nodes_and_fails_when_an_unregistered_one_misses_accounts(string accounts, int exitCode)
     {
-        await using var server = await RocketMQTestServer.StartAsync(
-            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("shop-api", "shopwords")] }, Ct);
-        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await using var server = await GuardedServer.StartAsync(
+            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("shop-api", "shopwords")] });
         await EngineDeployment.RecordAsync(server, Folder, hasUsers: true);
         var file = Folder[Publication.TopicsName];
         await File.WriteAllTextAsync(file, "topics: [{name: Parcels}]\n" + accounts, Ct);

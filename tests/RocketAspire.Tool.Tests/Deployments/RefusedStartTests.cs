@@ -41,9 +41,8 @@ public sealed class RefusedStartTests : TemporaryFolderCase
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the engine is a shell script");
         await ToolRun.OfAsync("publish", "compose", "--image-tag", "5.5.0", "--output-path", Folder["out"]);
-        Directory.CreateDirectory(Folder["lib"]);
         foreach (var jar in (string[])["rocketmq-broker-5.5.0", "fastjson2-" + fastjson])
-            await File.WriteAllTextAsync(Folder[$"lib/{jar}.jar"], "", Ct);
+            Folder.Write($"lib/{jar}.jar");
         const string ImageWithoutJdk = """
             image=${0%/*}
             case "$*" in *--entrypoint*) ;; *) echo broker-a && exit ;; esac
@@ -116,16 +115,16 @@ public sealed class RefusedStartTests : TemporaryFolderCase
         await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--proxy", "false",
             "--port-offset", $"{FreePorts.Next() - 9876}", "--output-path", Folder["out"]);
         var current = await File.ReadAllTextAsync(Folder["out/127.0.0.1/run-node.sh"], Ct);
-        await InstallAsync("127.0.0.1", current);
+        Install("127.0.0.1", current);
 
         var unknown = Assert.Single(await FailuresAsync());
         Assert.Contains("it is unknown whether the start scripts of 127.0.0.2", unknown, StringComparison.Ordinal);
         Assert.Contains("--with", unknown, StringComparison.Ordinal);
 
-        await InstallAsync("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
+        Install("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
         Assert.Contains("127.0.0.2 has old start scripts", Assert.Single(await FailuresAsync()), StringComparison.Ordinal);
 
-        await InstallAsync("127.0.0.2", current);
+        Install("127.0.0.2", current);
         Assert.Empty(await FailuresAsync());
 
         async Task<IEnumerable<string>> FailuresAsync()
@@ -136,10 +135,6 @@ public sealed class RefusedStartTests : TemporaryFolderCase
                 .Where(static text => text.Contains("\"fail\"", StringComparison.Ordinal));
         }
 
-        Task InstallAsync(string host, string script)
-        {
-            var programs = Directory.CreateDirectory(Folder[$"{host}/usr/local/lib/rocketmq"]);
-            return File.WriteAllTextAsync(Path.Combine(programs.FullName, "run-node.sh"), script, Ct);
-        }
+        void Install(string host, string script) => Folder.Write($"{host}/usr/local/lib/rocketmq/run-node.sh", script);
     }
 }

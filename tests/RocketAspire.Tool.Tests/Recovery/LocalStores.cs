@@ -36,11 +36,7 @@ internal sealed class LocalStores : TemporaryFolderCase
         return new(node, new(new([.. Shell], Eventually.Limit), "host"), others, Ct);
     }
 
-    public void Write(string path, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(this[path])!);
-        File.WriteAllText(this[path], text);
-    }
+    public void Write(string path, string text) => Folder.Write(this[path], text);
 
     /// <param name="log">The content of each file, separated by <c>|</c>; <c>-</c> is a deleted one.</param>
     public void WriteLog(string folder, string log)

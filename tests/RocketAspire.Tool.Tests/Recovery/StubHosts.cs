@@ -61,11 +61,7 @@ internal sealed class StubHosts : IAsyncDisposable
         Write(node, $"commitlog/{0:D20}", new string(content, bytes).PadRight(2 * LogEnd, '\0'));
     }
 
-    public void Write(string node, string path, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName($"{StoreOf(node)}/{path}")!);
-        File.WriteAllText($"{StoreOf(node)}/{path}", text);
-    }
+    public void Write(string node, string path, string text) => _folder.Write($"{StoreOf(node)}/{path}", text);
 
     public ClusterWatch Watch()
     {

@@ -89,7 +89,7 @@ internal static class RegistrationCheck
         var first = group[0];
         if (first.Settings.HasPeers)
         {
-            foreach (var (id, host, port) in NodeView.Peers(first.Settings.Get(BrokerConf.DLegerPeers)))
+            foreach (var (id, host, port) in PeerList.Read(first.Settings.Get(BrokerConf.DLegerPeers)))
             {
                 if (!group.Exists(b => b.PeerName == id))
                 {

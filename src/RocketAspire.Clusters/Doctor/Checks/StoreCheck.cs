@@ -63,22 +63,10 @@ internal static class StoreCheck
                 yield break;
             }
 
-            if (store.FreeBytes < LeastBytes)
-            {
-                yield return DoctorFinding.Fail(
-                    Name,
-                    $"{Megabytes(store.FreeBytes)} are free for {b.Name} at {store.Path}",
-                    "make room there, or put the store on another disk with --data-path"
-                );
-            }
-            else if (store.FreeBytes < ComfortableBytes)
-            {
-                yield return DoctorFinding.Warn(
-                    Name,
-                    $"only {Megabytes(store.FreeBytes)} are free for {b.Name} at {store.Path}",
-                    "make room there, or put the store on another disk with --data-path"
-                );
-            }
+            const string MakeRoom = "make room there, or put the store on another disk with --data-path";
+            var room = $"{Megabytes(store.FreeBytes)} are free for {b.Name} at {store.Path}";
+            if (store.FreeBytes < LeastBytes) yield return DoctorFinding.Fail(Name, room, MakeRoom);
+            else if (store.FreeBytes < ComfortableBytes) yield return DoctorFinding.Warn(Name, "only " + room, MakeRoom);
         }
 
         if (OfDisk(b.Name, b.Runtime, key => b.InForce?.Get(key) ?? b.Node.Conf.Get(key)) is { } ofDisk) yield return ofDisk;

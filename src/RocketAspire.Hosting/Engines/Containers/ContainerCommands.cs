@@ -51,7 +51,7 @@ internal sealed class ContainerCommands(IRocketMQNode node, NodeContainer contai
 
     private async Task<CommandOutcome> KillAsync(ExecuteCommandContext context)
     {
-        await NodeKill.RunAsync(node, context, () => EngineAsync(context, "kill", container.Name)).ConfigureAwait(false);
+        await NodeCommand.KillAsync(node, context, () => EngineAsync(context, "kill", container.Name)).ConfigureAwait(false);
         return Outcome($"{node.Name} is killed. Its data stays; 'start' starts it again.");
     }
 

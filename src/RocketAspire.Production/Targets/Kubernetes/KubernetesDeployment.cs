@@ -6,6 +6,7 @@ using RocketAspire.Production.Programs;
 using RocketAspire.Production.Publishing;
 using RocketAspire.Production.Publishing.Kubernetes;
 using RocketAspire.Production.Publishing.Records;
+using RocketAspire.Remoting;
 using static RocketAspire.Production.Targets.Kubernetes.KubernetesDriver;
 
 namespace RocketAspire.Production.Targets.Kubernetes;
@@ -35,15 +36,8 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     public override async Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token)
     {
         var pod = "pod/" + PodOf(node);
-        var gate = await EnterAsync(pod, token);
-        try
-        {
-            return await ForwardAsync(pod, port, token);
-        }
-        finally
-        {
-            gate.Release();
-        }
+        using var turn = await EnterAsync(pod, token);
+        return await ForwardAsync(pod, port, token);
     }
 
     /// <summary>The user applies the folder, because an overlay of the user's may stand on it.</summary>
@@ -99,15 +93,8 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     {
         var pod = "pod/" + PodOf(node);
         await Driver.Delete(pod).RunAsync(token);
-        var gate = await EnterAsync(pod, token);
-        try
-        {
-            foreach (var key in _tunnels.Keys.Where(key => key.Target == pod)) Close(key);
-        }
-        finally
-        {
-            gate.Release();
-        }
+        using var turn = await EnterAsync(pod, token);
+        foreach (var key in _tunnels.Keys.Where(key => key.Target == pod)) Close(key);
     }
 
     /// <summary>A Deployment replaces changed pods by itself, one at a time.</summary>
@@ -150,12 +137,8 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         process.WaitForExit(TimeSpan.FromSeconds(5));
     }
 
-    private async Task<SemaphoreSlim> EnterAsync(string target, CancellationToken token)
-    {
-        var gate = _gates.GetOrAdd(target, static _ => new(1));
-        await gate.WaitAsync(token);
-        return gate;
-    }
+    private ValueTask<SemaphoreTurn> EnterAsync(string target, CancellationToken token) =>
+        SemaphoreTurn.TakeAsync(_gates.GetOrAdd(target, static _ => new(1)), token);
 
     private async Task<string> GetAsync(string name, string path, CancellationToken token) =>
         (await Driver.Field(name, path).RunAsync(token)).Trim();

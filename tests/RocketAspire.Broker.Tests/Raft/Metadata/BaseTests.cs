@@ -14,9 +14,8 @@ public sealed class BaseTests
     public async Task Old_log_files_go_only_as_far_as_the_tables_are_saved_and_a_restart_needs_none_of_them()
     {
         string[] before;
-        await using (var node = await MetadataNode.OpenAsync(_device))
+        await using (var node = await MetadataNode.LeaderAsync(_device))
         {
-            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
             node.Fill(3);
             await node.ConfirmAsync();
@@ -54,8 +53,7 @@ public sealed class BaseTests
     public async Task A_base_replaces_tables_of_another_log_whatever_position_they_have()
     {
         await using var leader = await LeaderWithoutItsFirstFilesAsync();
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         for (var i = 0; i < 20; i++) Assert.Null(await node.PutTopicAsync($"stranger-{i}"));
         node.LoseLead(1);
         await node.Metadata.ImportAsync(leader.Metadata.Export());
@@ -131,9 +129,8 @@ public sealed class BaseTests
     [Fact]
     public async Task Tables_that_lack_records_which_the_log_no_longer_has_say_so()
     {
-        await using (var node = await MetadataNode.OpenAsync(_device))
+        await using (var node = await MetadataNode.LeaderAsync(_device))
         {
-            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
             node.Fill(3);
             Assert.Null(await node.PutTopicAsync("later"));
@@ -152,17 +149,15 @@ public sealed class BaseTests
     [Fact]
     public async Task A_wiped_log_takes_its_tables_with_it()
     {
-        await using (var node = await MetadataNode.OpenAsync(_device))
+        await using (var node = await MetadataNode.LeaderAsync(_device))
         {
-            await node.LeadAndConfirmAsync(1);
             Assert.Null(await node.PutTopicAsync("orders"));
         }
 
         _device.DeleteDirectory(MetadataNode.Root + "/commitlog");
         _device.DeleteDirectory(MetadataNode.Root + "/consumequeue");
         foreach (var name in _device.List(MetadataNode.Root)) _device.DeleteFile(Path.Combine(MetadataNode.Root, name.Name));
-        await using var leader = await MetadataNode.OpenAsync();
-        await leader.LeadAndConfirmAsync(1);
+        await using var leader = await MetadataNode.LeaderAsync();
         Assert.Null(await leader.PutTopicAsync("of-the-group"));
         await using var again = await MetadataNode.OpenAsync(_device);
         Assert.Null(again.Live.Topics.Find("orders"));
@@ -173,8 +168,7 @@ public sealed class BaseTests
     [Fact]
     public async Task A_leader_whose_log_lost_what_its_tables_hold_writes_them_anew()
     {
-        await using var node = await MetadataNode.OpenAsync(_device);
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(_device);
         Assert.Null(await node.PutTopicAsync("kept"));
         var end = node.Store.MaxPhysicalOffset;
         for (var i = 0; i < 5; i++) Assert.Null(await node.PutTopicAsync($"lost-{i}"));

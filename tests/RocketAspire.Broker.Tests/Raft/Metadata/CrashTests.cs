@@ -46,9 +46,8 @@ public sealed class CrashTests
     public async Task A_damaged_file_of_tables_gives_way_to_the_one_before()
     {
         var device = new PowerLossDevice();
-        await using (var node = await MetadataNode.OpenAsync(device))
+        await using (var node = await MetadataNode.LeaderAsync(device))
         {
-            await node.LeadAndConfirmAsync(1);
             await MetadataLife.LiveAsync(node, new Random(6), 20, []);
             await node.Metadata.SaveAsync();
             await MetadataLife.LiveAsync(node, new Random(7), 20, []);

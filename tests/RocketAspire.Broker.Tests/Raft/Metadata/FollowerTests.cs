@@ -1,6 +1,4 @@
-using System.Net;
 using System.Text;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -13,9 +11,8 @@ public sealed class FollowerTests
     [Fact]
     public async Task A_follower_has_what_is_committed_tells_of_it_and_takes_nothing_else()
     {
-        await using var leader = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
+        await using var leader = await MetadataNode.LeaderAsync(time: new ManualTimeProvider(), confirms: false);
         await using var follower = await MetadataNode.OpenAsync();
-        await leader.LeadAsync(1);
         leader.Confirms = true;
         await MetadataLife.LiveAsync(leader, new Random(1), 100, []);
         leader.Confirms = false;
@@ -36,9 +33,8 @@ public sealed class FollowerTests
     [Fact]
     public async Task A_follower_that_takes_over_goes_on_where_the_leader_was()
     {
-        await using var first = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
+        await using var first = await MetadataNode.LeaderAsync(time: new ManualTimeProvider());
         await using var second = await MetadataNode.OpenAsync();
-        await first.LeadAndConfirmAsync(1);
         await MetadataLife.LiveAsync(first, new Random(2), 40, []);
         first.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 41);
         await MetadataNode.ChangeAsync(first.Metadata.Commits.ConsumerOffsets, static () => { });
@@ -54,8 +50,7 @@ public sealed class FollowerTests
     [Fact]
     public async Task Replay_from_any_older_position_ends_with_the_same_tables()
     {
-        await using var leader = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        await leader.LeadAndConfirmAsync(1);
+        await using var leader = await MetadataNode.LeaderAsync(time: new ManualTimeProvider());
         var positions = new List<ReadOnlyMemory<byte>> { leader.Metadata.Export() };
         var random = new Random(3);
         for (var i = 0; i < 20; i++)
@@ -79,9 +74,8 @@ public sealed class FollowerTests
     {
         var device = new PowerLossDevice();
         string[] before;
-        await using (var node = await MetadataNode.OpenAsync(device, new ManualTimeProvider()))
+        await using (var node = await MetadataNode.LeaderAsync(device, new ManualTimeProvider()))
         {
-            await node.LeadAndConfirmAsync(1);
             await MetadataLife.LiveAsync(node, new Random(4), 60, []);
             await node.ConfirmAsync();
             before = MetadataNode.Picture(node.Metadata.Committed);
@@ -96,8 +90,7 @@ public sealed class FollowerTests
     [Fact]
     public async Task A_record_that_is_no_change_of_a_table_is_passed_over()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         foreach (
             var body in (string[])
                 ["no json", "{}", "{\"table\":\"unknown.json\",\"set\":{\"a\":1}}", "{\"table\":\"topics.json\",\"set\":5}"]
@@ -114,8 +107,7 @@ public sealed class FollowerTests
     public async Task A_record_that_the_disk_damaged_stops_the_tables_and_the_election()
     {
         var device = new PowerLossDevice();
-        await using var node = await MetadataNode.OpenAsync(device);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(device, confirms: false);
         _ = node.PutTopicAsync("orders");
         var at = node.Store.Terms.Entries[^1].StartOffset;
         using (var file = device.Open(Path.Combine(MetadataNode.Root, "commitlog", "00000000000000000000"), create: false))
@@ -147,19 +139,6 @@ public sealed class FollowerTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
     }
 
-    private static void Append(MetadataNode node, string body)
-    {
-        var nowhere = new IPEndPoint(IPAddress.Loopback, 0);
-        Assert.True(
-            node.Store.Append(
-                new MessageRecord
-                {
-                    Topic = TopicNames.Metadata,
-                    BornHost = nowhere,
-                    StoreHost = nowhere,
-                    Body = Encoding.UTF8.GetBytes(body),
-                }
-            ).IsOk
-        );
-    }
+    private static void Append(MetadataNode node, string body) =>
+        Assert.True(node.Store.Append(TestBroker.Message(TopicNames.Metadata, Encoding.UTF8.GetBytes(body))).IsOk);
 }

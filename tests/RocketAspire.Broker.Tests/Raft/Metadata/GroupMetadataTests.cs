@@ -26,15 +26,8 @@ public sealed partial class GroupMetadataTests
             Assert.Equal(ResponseCode.Success, await CreateTopicAsync(group, leader, $"orders-{round}"));
             Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "x", $"auto-{round}"));
             var settings = new SubscriptionGroupConfig { GroupName = $"group-{round}", RetryMaxTimes = 3 };
-            Assert.Equal(
-                ResponseCode.Success,
-                (
-                    await group.InvokeAsync(
-                        leader,
-                        RemotingCommand.CreateRequest(RequestCode.UpdateAndCreateSubscriptiongroup, null, settings.Encode())
-                    )
-                ).Code
-            );
+            var created = await group.InvokeAsync(leader, RequestCode.UpdateAndCreateSubscriptiongroup, null, settings.Encode());
+            Assert.Equal(ResponseCode.Success, created.Code);
             await leader.KillAsync();
             var next = await group.LedAsync(term);
             var tables = next.Broker!.Tables;
@@ -250,7 +243,7 @@ public sealed partial class GroupMetadataTests
         }
 
         var query = new QueryConsumerOffsetRequestHeader(Group, "T", 0).ToExtFields();
-        var answer = await group.InvokeAsync(follower, RemotingCommand.CreateRequest(RequestCode.QueryConsumerOffset, query));
+        var answer = await group.InvokeAsync(follower, RequestCode.QueryConsumerOffset, query);
         Assert.Equal("3", answer.ExtFields["offset"]);
         await leader.KillAsync();
 
@@ -260,40 +253,21 @@ public sealed partial class GroupMetadataTests
     }
 
     private static async Task<int> CreateTopicAsync(TestGroup group, GroupNode node, string topic) =>
-        (
-            await group.InvokeAsync(
-                node,
-                RemotingCommand.CreateRequest(
-                    RequestCode.UpdateAndCreateTopic,
-                    new CreateTopicRequestHeader
-                    {
-                        Topic = topic,
-                        ReadQueueNums = 3,
-                        WriteQueueNums = 3,
-                        Perm = 6,
-                    }.ToExtFields()
-                )
-            )
-        ).Code;
+        (await group.InvokeAsync(node, RequestCode.UpdateAndCreateTopic, TestBroker.TopicHeader(topic, queues: 3).ToExtFields())).Code;
 
     /// <summary>Of a group and a topic that are there.</summary>
     private static async Task<int> CommitAsync(TestGroup group, GroupNode node, long offset)
     {
         node.Broker!.Tables.Groups.Find(Group);
         node.Broker.Tables.Topics.GetOrCreate("T", TopicConfig.DefaultQueueNums, PermName.ReadWrite, 0);
-        return (await group.InvokeAsync(node, RemotingCommand.CreateRequest(
-            RequestCode.UpdateConsumerOffset, new UpdateConsumerOffsetRequestHeader(Group, "T", 0, offset).ToExtFields()))).Code;
+        var header = new UpdateConsumerOffsetRequestHeader(Group, "T", 0, offset);
+        return (await group.InvokeAsync(node, RequestCode.UpdateConsumerOffset, header.ToExtFields())).Code;
     }
 
     private static async Task<int> SendDelayedAsync(TestGroup group, GroupNode node, string body)
     {
         var header = TestBroker.Header("later", properties: TestBroker.Properties((MessageProperties.Delay, "1")));
-        return (
-            await group.InvokeAsync(
-                node,
-                RemotingCommand.CreateRequest(RequestCode.SendMessageV2, header.ToExtFieldsV2(), Encoding.UTF8.GetBytes(body))
-            )
-        ).Code;
+        return (await group.InvokeAsync(node, RequestCode.SendMessageV2, header.ToExtFieldsV2(), Encoding.UTF8.GetBytes(body))).Code;
     }
 
     private static Task SameTablesAsync(TestGroup group) =>

@@ -10,8 +10,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task A_change_is_answered_when_it_is_committed_and_not_before()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(confirms: false);
         var created = node.PutTopicAsync("orders");
         Assert.NotNull(node.Live.Topics.Find("orders"));
         Assert.Null(node.Metadata.Committed.Topics.Find("orders"));
@@ -29,8 +28,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task A_send_to_a_topic_whose_creation_is_on_its_way_waits_for_it_too()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(confirms: false);
         var created = node.PutTopicAsync("orders");
         var send = MetadataNode.ChangeAsync(node.Metadata.Commits.Topics, () =>
             Assert.NotNull(node.Live.Topics.CreateFromTemplate("orders", "TBW102", 4, 0, out _))
@@ -46,8 +44,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task Lost_leadership_is_an_error_and_puts_the_tables_back()
     {
-        await using var node = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(time: new ManualTimeProvider());
         Assert.Null(await node.PutTopicAsync("kept", queues: 1));
         node.Live.ConsumerOffsets.Commit("consumers", "kept", 0, 3);
         node.Confirms = false;
@@ -69,8 +66,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task What_a_later_leader_committed_after_all_is_there()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(confirms: false);
         var created = node.PutTopicAsync("orders");
         node.LoseLead(1);
         Assert.NotNull(await created);
@@ -82,8 +78,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task A_change_begun_in_an_earlier_term_is_not_answered_as_made()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         var commit = node.Metadata.Commits.Topics;
         Assert.Null(commit.Begin(out var ticket));
         node.LoseLead(1);
@@ -126,8 +121,7 @@ public sealed class LeaderTests
     public async Task A_change_that_the_log_does_not_take_is_put_back_and_one_before_it_stays()
     {
         var device = new PowerLossDevice();
-        await using var node = await MetadataNode.OpenAsync(device);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(device, confirms: false);
         Assert.Null(node.Metadata.Commits.Topics.Begin(out var elder));
         var first = node.PutTopicAsync("orders", queues: 1);
         device.CapacityBytes = 1;
@@ -153,8 +147,7 @@ public sealed class LeaderTests
     public async Task Whose_change_was_put_back_before_he_asked_is_told_the_same_reason()
     {
         var device = new PowerLossDevice();
-        await using var node = await MetadataNode.OpenAsync(device);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(device, confirms: false);
         device.CapacityBytes = 1;
 
         var refusal = await MetadataNode.ChangeAsync(node.Metadata.Commits.Topics, () =>
@@ -171,8 +164,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task Changes_that_nobody_waits_for_are_committed_at_once()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         node.Live.Topics.GetOrCreate("%RETRY%consumers", 1, PermName.ReadWrite, 0);
         node.Live.Groups.Find("consumers");
         await Eventually.TrueAsync("the retry topic to be committed", () =>
@@ -185,8 +177,7 @@ public sealed class LeaderTests
     public async Task Offsets_are_batched_for_a_while_and_no_change_writes_nothing()
     {
         var time = new ManualTimeProvider();
-        await using var node = await MetadataNode.OpenAsync(time: time);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(time: time, confirms: false);
         var end = node.Store.MaxPhysicalOffset;
         time.Advance(TimeSpan.FromSeconds(10));
         Assert.Equal(end, node.Store.MaxPhysicalOffset);
@@ -211,8 +202,7 @@ public sealed class LeaderTests
     public async Task A_group_that_is_slow_to_commit_gets_one_record_of_offsets_at_a_time()
     {
         var time = new ManualTimeProvider();
-        await using var node = await MetadataNode.OpenAsync(time: time);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(time: time, confirms: false);
         node.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 1);
         time.Advance(MetadataLog.OffsetDelay);
         var end = node.Store.MaxPhysicalOffset;
@@ -239,8 +229,7 @@ public sealed class LeaderTests
     {
         var time = new ManualTimeProvider();
         var device = new PowerLossDevice();
-        await using var node = await MetadataNode.OpenAsync(device, time);
-        await node.LeadAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(device, time, confirms: false);
         device.CapacityBytes = 1;
         node.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 7);
         time.Advance(MetadataLog.OffsetDelay);
@@ -254,8 +243,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task A_request_that_commits_an_offset_does_not_wait_for_the_batch()
     {
-        await using var node = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync(time: new ManualTimeProvider());
         Assert.Null(
             await MetadataNode.ChangeAsync(node.Metadata.Commits.ConsumerOffsets, () =>
                 node.Live.ConsumerOffsets.Commit("consumers", "orders", 0, 7)
@@ -267,8 +255,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task A_large_change_is_several_records_and_all_of_them_are_waited_for()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         var topics = Enumerable.Range(0, 100).Select(static i => new TopicConfig { TopicName = $"topic-{i}" }).ToArray();
         Assert.Null(await MetadataNode.ChangeAsync(node.Metadata.Commits.Topics, () => node.Live.Topics.Put(topics)));
         Assert.All(topics, topic => Assert.Equal(topic, node.Metadata.Committed.Topics.Find(topic.TopicName)));
@@ -278,8 +265,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task Many_writers_at_once_all_get_their_topics()
     {
-        await using var node = await MetadataNode.OpenAsync();
-        await node.LeadAndConfirmAsync(1);
+        await using var node = await MetadataNode.LeaderAsync();
         var created = await Task.WhenAll(
             Enumerable
                 .Range(0, 16)

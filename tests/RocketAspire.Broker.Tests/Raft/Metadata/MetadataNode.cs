@@ -18,6 +18,8 @@ internal sealed class MetadataNode : IAsyncDisposable
     public const string Root = "/node/store";
     public static readonly TimeSpan Forever = TimeSpan.FromMinutes(5);
 
+    private const int MaxRecordBytes = 4096;
+
     private bool _confirms;
 
     private MetadataNode(MessageStore store, ReplicatedTables live, GroupMetadata metadata)
@@ -54,16 +56,13 @@ internal sealed class MetadataNode : IAsyncDisposable
     public static async Task<MetadataNode> OpenAsync(
         IStorageDevice? device = null,
         TimeProvider? time = null,
-        TimeSpan? commitTimeout = null,
-        Func<StoreOptions, StoreOptions>? change = null,
-        int maxRecordBytes = 4096,
-        string root = Root
+        TimeSpan? commitTimeout = null
     )
     {
         device ??= new PowerLossDevice();
         var options = new StoreOptions
         {
-            RootDirectory = root,
+            RootDirectory = Root,
             CommitLogFileSizeBytes = 16 * 1024,
             ConsumeQueueFileSizeBytes = 20 * 1024,
             MaxMessageSizeBytes = 8 * 1024,
@@ -73,13 +72,12 @@ internal sealed class MetadataNode : IAsyncDisposable
             Confirm = ConfirmMode.Manual,
             BootId = static () => "boot",
         };
-        options = change?.Invoke(options) ?? options;
         var store = await MessageStore.OpenAsync(options, device, TestClock.Current, NullLoggerFactory.Instance, Ct);
         try
         {
             var live = NewTables();
             var metadata = await GroupMetadata.OpenAsync(
-                new MetadataOptions(Path.Combine(root, "config"), commitTimeout ?? Forever, Forever, maxRecordBytes),
+                new MetadataOptions(Path.Combine(Root, "config"), commitTimeout ?? Forever, Forever, MaxRecordBytes),
                 store, live, NewTables(), device, time ?? TestClock.Current, NullLoggerFactory.Instance, Ct);
             return new MetadataNode(store, live, metadata);
         }
@@ -88,6 +86,16 @@ internal sealed class MetadataNode : IAsyncDisposable
             await store.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>The leader of the first term.</summary>
+    /// <param name="confirms">See <see cref="Confirms"/>.</param>
+    public static async Task<MetadataNode> LeaderAsync(IStorageDevice? device = null, TimeProvider? time = null, bool confirms = true)
+    {
+        var node = await OpenAsync(device, time);
+        node.Confirms = confirms;
+        await node.LeadAsync(1);
+        return node;
     }
 
     public static ReplicatedTables NewTables()
@@ -170,23 +178,7 @@ internal sealed class MetadataNode : IAsyncDisposable
     public void Fill(int files)
     {
         var end = Store.MaxPhysicalOffset + (files * 16L * 1024);
-        var nowhere = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0);
-        while (Store.MaxPhysicalOffset < end)
-        {
-            Assert.True(
-                Store
-                    .Append(
-                        new MessageRecord
-                        {
-                            Topic = "orders",
-                            BornHost = nowhere,
-                            StoreHost = nowhere,
-                            Body = new byte[1000],
-                        }
-                    )
-                    .IsOk
-            );
-        }
+        while (Store.MaxPhysicalOffset < end) Assert.True(Store.Append(TestBroker.Message("orders", new byte[1000])).IsOk);
     }
 
     /// <summary>What the tables hold, as text.</summary>

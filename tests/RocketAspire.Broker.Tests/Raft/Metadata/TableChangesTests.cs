@@ -1,8 +1,6 @@
 using System.Text;
-using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Client;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;
 
@@ -11,7 +9,7 @@ public sealed class TableChangesTests
     [Fact]
     public void A_delta_has_what_changed_and_nothing_else()
     {
-        var tables = NewTables();
+        var tables = MetadataNode.NewTables();
         tables.Topics.Open();
         tables.Topics.Put(new TopicConfig { TopicName = "orders", ReadQueueNums = 3, WriteQueueNums = 3 });
         tables.Topics.Put(new TopicConfig { TopicName = "orders", ReadQueueNums = 4, WriteQueueNums = 4 });
@@ -30,8 +28,8 @@ public sealed class TableChangesTests
     [Fact]
     public void Deltas_of_every_table_lead_another_node_to_the_same_tables()
     {
-        var leader = NewTables();
-        var follower = NewTables();
+        var leader = MetadataNode.NewTables();
+        var follower = MetadataNode.NewTables();
         foreach (var table in leader.All) table.Open();
         foreach (var table in follower.All) table.Close();
         leader.Topics.Put(
@@ -62,8 +60,8 @@ public sealed class TableChangesTests
     [Fact]
     public void A_large_delta_is_split_and_its_parts_are_within_the_limit()
     {
-        var leader = NewTables();
-        var follower = NewTables();
+        var leader = MetadataNode.NewTables();
+        var follower = MetadataNode.NewTables();
         leader.ConsumerOffsets.Open();
         for (var topic = 0; topic < 100; topic++)
         {
@@ -94,7 +92,7 @@ public sealed class TableChangesTests
     [Fact]
     public void A_closed_table_takes_no_change_but_committed_ones()
     {
-        var tables = NewTables();
+        var tables = MetadataNode.NewTables();
         foreach (var table in tables.All) table.Close();
         var before = tables.All.Select(static table => Encoding.UTF8.GetString(table.ToJson())).ToArray();
         tables.Topics.Put(new TopicConfig { TopicName = "orders" });
@@ -118,7 +116,7 @@ public sealed class TableChangesTests
     [Fact]
     public void Entries_that_are_no_entries_are_left_out()
     {
-        var tables = NewTables();
+        var tables = MetadataNode.NewTables();
         var before = tables.All.Select(static table => Encoding.UTF8.GetString(table.ToJson())).ToArray();
         tables.Topics.Apply(new("topics.json", null, [new("orders", "[1]"u8.ToArray())]));
         tables.Groups.Apply(new("subscriptionGroup.json", null, [new("consumers", "{"u8.ToArray())]));
@@ -136,7 +134,7 @@ public sealed class TableChangesTests
     [Fact]
     public void A_version_alone_is_a_change_too_and_all_entries_can_be_noted()
     {
-        var tables = NewTables();
+        var tables = MetadataNode.NewTables();
         tables.Topics.Open();
         tables.Topics.Touch();
         var delta = tables.Topics.TakeChanges()!;
@@ -144,18 +142,6 @@ public sealed class TableChangesTests
         Assert.Equal(tables.Topics.Version, delta.Version);
         tables.Topics.Note();
         Assert.Equal(tables.Topics.Names.Order(), tables.Topics.TakeChanges()!.Entries.Select(static entry => entry.Key).Order());
-    }
-
-    private static ReplicatedTables NewTables()
-    {
-        var time = new ManualTimeProvider();
-        var configuration = new LiveOptions(new BrokerOptions { BrokerName = "broker-a", Store = TestBroker.StoreIn("/store") });
-        return new(
-            new TopicConfigTable(configuration, time),
-            new SubscriptionGroupTable(configuration, time),
-            new ConsumerOffsetTable(),
-            new DelayOffsetTable()
-        );
     }
 
     private static void Ship(ReplicatedTables from, ReplicatedTables to)

@@ -1,4 +1,0 @@
-namespace RocketAspire.Protocol.Headers;
-
-[Header]
-internal sealed partial record GetProducerConnectionListRequestHeader(string ProducerGroup);
