@@ -178,8 +178,8 @@ internal sealed class RequestTable(
         yield return Using(Of<ChangeInvisibleTimeRequestHeader>(RequestCode.ChangeMessageInvisibletime, acks.ChangeInvisibleTimeAsync));
         var peeks = new PeekRequests(pop, _store, tables.Topics, _liveOptions);
         yield return Current(Of<PeekMessageRequestHeader>(RequestCode.PeekMessage, peeks.Peek));
-        yield return Current(new NotificationProcessor(
-            pop.Check, pop.Positions, pop.RetryTopics, pop.Orders, pop.HeldNotifications, _store, tables.Topics, _liveOptions, _time));
+        var probe = new PopProbe(pop.Positions, pop.RetryTopics, pop.Orders, _store, tables.Topics, _time);
+        yield return Current(new NotificationProcessor(pop.Check, probe, pop.RetryTopics, pop.HeldNotifications, _liveOptions, _time));
         yield return Of<PollingInfoRequestHeader>(RequestCode.PollingInfo, peeks.CountHeld);
         var assignments = new AssignmentRequests(pop.Modes, pop.ModeFile, pop.Queues, clients.Consumers, _liveOptions);
         yield return Of(RequestCode.QueryAssignment, assignments.AssignAsync);
@@ -207,13 +207,15 @@ internal sealed class RequestTable(
 
     private IEnumerable<IRequestProcessor> Offsets(LiteGroups liteGroups, ReportedOffsets reported)
     {
-        var offsets = new OffsetRequests(
-            tables.Topics, tables.Groups, tables.ConsumerOffsets, reported, Outdated(), clients.Consumers, liteGroups, _store,
-            commits.ConsumerOffsets, _liveOptions, storeAtFollower);
-        yield return Current(Of<QueryConsumerOffsetRequestHeader>(RequestCode.QueryConsumerOffset, offsets.Get));
-        yield return Using(Of<UpdateConsumerOffsetRequestHeader>(RequestCode.UpdateConsumerOffset, offsets.Update));
-        yield return Of<QueryCorrectionOffsetRequestHeader>(RequestCode.QueryCorrectionOffset, offsets.GetCorrections);
-        yield return Of<CloneGroupOffsetRequestHeader>(RequestCode.CloneGroupOffset, offsets.CloneAsync);
+        var offsets = tables.ConsumerOffsets;
+        var queries = new OffsetQueries(offsets, reported, _store, _liveOptions);
+        yield return Current(Of<QueryConsumerOffsetRequestHeader>(RequestCode.QueryConsumerOffset, queries.Get));
+        yield return Of<QueryCorrectionOffsetRequestHeader>(RequestCode.QueryCorrectionOffset, queries.GetCorrections);
+        var updates = new OffsetUpdates(tables.Topics, tables.Groups, offsets, Outdated(), liteGroups, _rules, storeAtFollower);
+        yield return Using(Of<UpdateConsumerOffsetRequestHeader>(RequestCode.UpdateConsumerOffset, updates.Update));
+        var clones = new OffsetClones(
+            tables.Topics, offsets, reported, clients.Consumers, liteGroups, commits.ConsumerOffsets, _liveOptions);
+        yield return Of<CloneGroupOffsetRequestHeader>(RequestCode.CloneGroupOffset, clones.CloneAsync);
         var queues = new QueueRequests(_store, _rules);
         yield return Current(Of<SearchOffsetRequestHeader>(RequestCode.SearchOffsetByTimestamp, queues.SearchOffset));
         yield return Current(Of<TopicQueueRequestHeader>(RequestCode.GetMaxOffset, queues.GetMaxOffset));

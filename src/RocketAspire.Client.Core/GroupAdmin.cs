@@ -40,21 +40,8 @@ public sealed class GroupAdmin
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyList<GroupSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        var tables = await _calls
-            .FromEachAsync(nodes, async node =>
-                (node.BrokerName, Table: await _calls.TablesOf(node.Address, cancellationToken).GroupsAsync().ConfigureAwait(false)))
+        var groups = await _calls.JoinTablesAsync(static broker => broker.GroupsAsync(), static table => table.Groups, cancellationToken)
             .ConfigureAwait(false);
-        var groups = new SortedDictionary<string, Dictionary<string, SubscriptionGroupConfig>>(StringComparer.Ordinal);
-        foreach (var (broker, table) in tables)
-        {
-            foreach (var (name, config) in table.Groups)
-            {
-                if (!groups.TryGetValue(name, out var configs)) groups[name] = configs = new(StringComparer.Ordinal);
-                configs[broker] = config;
-            }
-        }
-
         return [.. groups.Select(static pair => new GroupSummary(pair.Key, pair.Value))];
     }
 

@@ -16,7 +16,6 @@ namespace RocketAspire.Client;
 /// </remarks>
 public sealed class RocketMQAdmin
 {
-    private readonly RocketMQConnection _connection;
     private readonly AdminCalls _calls;
 
     /// <summary>
@@ -34,7 +33,7 @@ public sealed class RocketMQAdmin
 
     private RocketMQAdmin(AdminCalls calls)
     {
-        (_connection, _calls) = (calls.Connection, calls);
+        _calls = calls;
         Topics = new TopicAdmin(calls);
         Groups = new GroupAdmin(calls, Topics);
         Brokers = new BrokerAdmin(calls);
@@ -119,7 +118,7 @@ public sealed class RocketMQAdmin
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<TopicRouteData?> GetRouteAsync(string nameServer, string topic, CancellationToken cancellationToken = default)
     {
-        var answer = await _connection.AskAsync(nameServer, RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
+        var answer = await _calls.Connection.AskAsync(nameServer, RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
         return RouteCache.ReadRoute(answer, nameServer).Of(Cluster);
     }
 

@@ -149,7 +149,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// <exception cref="InvalidOperationException">Another reader is active.</exception>
     /// <exception cref="OperationCanceledException">The token is cancelled.</exception>
     public IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(CancellationToken cancellationToken = default) =>
-        ReaderSpans.Around(new Turns(this, ReadAsync(cancellationToken)));
+        ReaderSpans.Around(ReadAsync(cancellationToken), BeginTurn);
 
     private async IAsyncEnumerable<RocketMQReceivedMessage> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -302,30 +302,11 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 
     private MessageQueue Wire(MessageQueue queue) => queue with { Topic = Namespaces.Wrap(_options.Namespace, queue.Topic) };
 
-    private sealed record Current(ConsumerQueue Queue, RocketMQReceivedMessage Message, object? Turn);
-
     /// <summary>
     /// Marks the execution context that requests the next message, so that a commit can identify the reader. An async method can't do this,
     /// because its changes to the context end with it.
     /// </summary>
-    private sealed class Turns(RocketMQLitePullConsumer consumer, IAsyncEnumerable<RocketMQReceivedMessage> messages)
-        : IAsyncEnumerable<RocketMQReceivedMessage>
-    {
-        public IAsyncEnumerator<RocketMQReceivedMessage> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-            new Enumerator(consumer, messages.GetAsyncEnumerator(cancellationToken));
+    private void BeginTurn() => _flow.Value = _turn = new object();
 
-        private sealed class Enumerator(RocketMQLitePullConsumer consumer, IAsyncEnumerator<RocketMQReceivedMessage> messages)
-            : IAsyncEnumerator<RocketMQReceivedMessage>
-        {
-            public RocketMQReceivedMessage Current => messages.Current;
-
-            public ValueTask<bool> MoveNextAsync()
-            {
-                consumer._flow.Value = consumer._turn = new object();
-                return messages.MoveNextAsync();
-            }
-
-            public ValueTask DisposeAsync() => messages.DisposeAsync();
-        }
-    }
+    private sealed record Current(ConsumerQueue Queue, RocketMQReceivedMessage Message, object? Turn);
 }

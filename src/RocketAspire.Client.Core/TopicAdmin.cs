@@ -81,21 +81,10 @@ public sealed class TopicAdmin
     /// </exception>
     public async Task<IReadOnlyList<TopicSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        var tables = await _calls
-            .FromEachAsync(nodes, async node =>
-                (node.BrokerName, Table: await _calls.TablesOf(node.Address, cancellationToken).TopicsAsync().ConfigureAwait(false)))
-            .ConfigureAwait(false);
-        var topics = new SortedDictionary<string, Dictionary<string, TopicConfig>>(StringComparer.Ordinal);
-        foreach (var (broker, table) in tables)
-        {
-            foreach (var topic in table.TopicConfigTable.Values)
-            {
-                if (!topics.TryGetValue(topic.TopicName, out var configs)) topics[topic.TopicName] = configs = new(StringComparer.Ordinal);
-                configs[broker] = topic;
-            }
-        }
-
+        var topics = await _calls.JoinTablesAsync(
+            static broker => broker.TopicsAsync(),
+            static table => table.TopicConfigTable.Values.Select(static topic => KeyValuePair.Create(topic.TopicName, topic)),
+            cancellationToken).ConfigureAwait(false);
         return [.. topics.Select(static pair => new TopicSummary(pair.Key, TopicSummary.KindOf(pair.Value.Values.First()), pair.Value))];
     }
 

@@ -92,31 +92,34 @@ public sealed record ConsoleOptions
     /// <param name="problem">One line with the wrong setting and the allowed values; null when all settings are valid.</param>
     public static ConsoleOptions? Read(IConfiguration configuration, out string? problem)
     {
+        problem = null;
+        try
+        {
+            return Parse(configuration);
+        }
+        catch (InvalidDataException e)
+        {
+            problem = e.Message;
+            return null;
+        }
+    }
+
+    private static ConsoleOptions Parse(IConfiguration configuration)
+    {
         var given = configuration["namesrv"] ?? configuration["ConnectionStrings:rocketmq"] ?? configuration["NAMESRV_ADDR"];
-        if (!NameServerList.TryParse(given ?? "127.0.0.1:9876", out var nameServers, out problem))
-        {
-            problem = $"--namesrv: {problem}";
-            return null;
-        }
-
+        if (!NameServerList.TryParse(given ?? "127.0.0.1:9876", out var nameServers, out var problem))
+            throw new InvalidDataException($"--namesrv: {problem}");
         var url = configuration["urls"] ?? DefaultUrl;
-        problem = CheckUrl(url) ?? CheckFlags(configuration);
-        if (problem is not null) return null;
-        if (
-            !double.TryParse(configuration["poll"] ?? "2", NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
-            || seconds is < 0.2 or > 60
-        )
-        {
-            problem = $"--poll: '{configuration["poll"]}' is no number of seconds from 0.2 to 60";
-            return null;
-        }
+        if (!IsHttp(url)) throw new InvalidDataException($"--urls: '{url}' is not one address such as {DefaultUrl}");
+        CheckFlags(configuration);
+        var poll = configuration["poll"] ?? "2";
+        var isNumber = double.TryParse(poll, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds);
+        if (!isNumber || seconds is < 0.2 or > 60)
+            throw new InvalidDataException($"--poll: '{poll}' is no number of seconds from 0.2 to 60");
 
-        var address = PublicAddress.Read(configuration["public-url"], configuration["proxies"], out problem);
-        if (problem is not null) return null;
-        var credentials = ReadAccount(configuration, out problem);
-        if (problem is not null) return null;
-        var (trust, anyTrust) = ReadTrust(configuration["trust"], out problem);
-        if (problem is not null) return null;
+        var address = PublicAddress.Read(configuration["public-url"], configuration["proxies"]);
+        var credentials = ReadAccount(configuration);
+        var (trust, anyTrust) = ReadTrust(configuration["trust"]);
         var trustsAny = configuration["trust-any"] == "true";
         var options = new ConsoleOptions
         {
@@ -141,8 +144,7 @@ public sealed record ConsoleOptions
             DataFolder = ReadDataFolder(configuration["data"]),
             Auth = configuration["auth"] is { Length: > 0 } auth ? Path.GetFullPath(auth) : null,
         };
-        problem = configuration["external-auth"] == "true" ? null : Exposure.WhyOpen(options);
-        if (problem is not null) return null;
+        if (configuration["external-auth"] != "true" && Exposure.WhyOpen(options) is { } why) throw new InvalidDataException(why);
         var inData = options.DataFolder is { } folder ? Path.Combine(folder, $"settings-{options.ClusterKey}.json") : null;
         return options with { SettingsFile = configuration["settings"] is { Length: > 0 } file ? Path.GetFullPath(file) : inData };
     }
@@ -155,13 +157,15 @@ public sealed record ConsoleOptions
         : $"warning: {ExposedUrl} can be reached from other machines, and browsers send passwords in clear text; let it listen on a "
             + "loopback address, with a proxy with TLS in front of it (--public-url)";
 
-    private static string? CheckFlags(IConfiguration configuration) => ((string[])["read-only", "tls", "trust-any", "external-auth", "vip"])
-        .Where(name => configuration[name] is not (null or "" or "true" or "false"))
-        .Select(name => $"--{name}: '{configuration[name]}' is neither true nor false").FirstOrDefault();
-
-    private static (TlsClient Trust, TlsClient AnyTrust) ReadTrust(string? file, out string? problem)
+    private static void CheckFlags(IConfiguration configuration)
     {
-        problem = null;
+        string[] flags = ["read-only", "tls", "trust-any", "external-auth", "vip"];
+        if (Array.Find(flags, name => configuration[name] is not (null or "" or "true" or "false")) is { } wrong)
+            throw new InvalidDataException($"--{wrong}: '{configuration[wrong]}' is neither true nor false");
+    }
+
+    private static (TlsClient Trust, TlsClient AnyTrust) ReadTrust(string? file)
+    {
         if (string.IsNullOrEmpty(file)) return (ClusterTarget.SystemTrust, TlsClient.TrustingAll);
         try
         {
@@ -170,8 +174,7 @@ public sealed record ConsoleOptions
         }
         catch (InvalidDataException e)
         {
-            problem = $"--trust: {e.Message}";
-            return default;
+            throw new InvalidDataException($"--trust: {e.Message}", e);
         }
     }
 
@@ -195,47 +198,36 @@ public sealed record ConsoleOptions
     /// <summary>
     /// Prefers a file like Apache's tools.yml, which keeps the secret out of process lists; else reads switches or the environment.
     /// </summary>
-    private static AclCredentials? ReadAccount(IConfiguration configuration, out string? problem)
+    private static AclCredentials? ReadAccount(IConfiguration configuration)
     {
-        problem = null;
         if (configuration["account"] is { Length: > 0 } file)
         {
             try
             {
-                if (ToolsFile.Read(EditedFile.ReadBytes(file, ToolsFile.MaxBytes), out var why) is { } account) return account;
-                problem = why is null
-                    ? $"--account: {file} has not both of the lines accessKey: NAME and secretKey: SECRET"
-                    : $"--account: {file}: {why}";
+                return ToolsFile.Read(EditedFile.ReadBytes(file, ToolsFile.MaxBytes), out var why)
+                    ?? throw new InvalidDataException(why is null
+                        ? $"--account: {file} has not both of the lines accessKey: NAME and secretKey: SECRET"
+                        : $"--account: {file}: {why}");
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                problem = $"--account: {e.Message.ReplaceLineEndings(" ")}";
+                throw new InvalidDataException($"--account: {e.Message.ReplaceLineEndings(" ")}", e);
             }
-
-            return null;
         }
-
         var (name, secret) = (
             configuration["access-key"] ?? configuration["ROCKETMQ_ACCESS_KEY"],
             configuration["secret-key"] ?? configuration["ROCKETMQ_SECRET_KEY"]
         );
         if (string.IsNullOrEmpty(name) && string.IsNullOrEmpty(secret)) return null;
         if (!string.IsNullOrEmpty(name) && !string.IsNullOrEmpty(secret)) return new AclCredentials(name, secret);
-        problem =
-            $"--access-key and --secret-key belong together (or ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY, or --account FILE): {(string.IsNullOrEmpty(name) ? "the first" : "the second")} is missing";
-        return null;
+        throw new InvalidDataException("--access-key and --secret-key belong together (or ROCKETMQ_ACCESS_KEY and ROCKETMQ_SECRET_KEY, "
+            + $"or --account FILE): {(string.IsNullOrEmpty(name) ? "the first" : "the second")} is missing");
     }
 
-    private static string? CheckUrl(string url) => Host(url) is null ? $"--urls: '{url}' is not one address such as {DefaultUrl}" : null;
-
-    /// <summary>The host of an http URL; null when the URL is invalid. * and + stand for all addresses of this machine.</summary>
-    private static string? Host(string url) =>
-        Uri.TryCreate(
-            url.Replace("//*", "//0.0.0.0", StringComparison.Ordinal).Replace("//+", "//0.0.0.0", StringComparison.Ordinal),
-            UriKind.Absolute,
-            out var uri
-        )
-        && uri.Scheme == Uri.UriSchemeHttp
-            ? uri.Host
-            : null;
+    /// <summary>* and + stand for all addresses of this machine.</summary>
+    private static bool IsHttp(string url)
+    {
+        var plain = url.Replace("//*", "//0.0.0.0", StringComparison.Ordinal).Replace("//+", "//0.0.0.0", StringComparison.Ordinal);
+        return Uri.TryCreate(plain, UriKind.Absolute, out var uri) && uri.Scheme == Uri.UriSchemeHttp;
+    }
 }

@@ -15,16 +15,9 @@ internal sealed class MemoryTrim(TimeProvider time) : BackgroundService
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
-        try
+        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
         {
-            while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false) && TryRun())
-            {
-                // Once a minute is enough.
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The console ends.
+            if (!TryRun()) return;
         }
     }
 }

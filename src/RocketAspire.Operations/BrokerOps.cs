@@ -11,11 +11,7 @@ internal static class BrokerOps
     {
         var masters = await Lookup.AllMastersAsync(call, [brokerName]).ConfigureAwait(false);
         var master = masters[0];
-        if (mayWrite)
-        {
-            await RefuseDrainedAsync(call, brokerName, master).ConfigureAwait(false);
-            await RefuseReadOnlyAsync(call, brokerName, master).ConfigureAwait(false);
-        }
+        if (mayWrite) await RefuseClosedAsync(call, brokerName, master).ConfigureAwait(false);
 
         return new(async () =>
         {
@@ -40,14 +36,11 @@ internal static class BrokerOps
         return AllowsWrites(queues.Perm);
     }
 
-    private static async Task RefuseDrainedAsync(OperationContext call, string brokerName, BrokerEndpoint master)
+    private static async Task RefuseClosedAsync(OperationContext call, string brokerName, BrokerEndpoint master)
     {
         var topics = await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false);
         if (DrainMark.IsOn(topics)) throw new OperationException(Refusals.Drained, brokerName);
-    }
 
-    private static async Task RefuseReadOnlyAsync(OperationContext call, string brokerName, BrokerEndpoint master)
-    {
         var settings = await call.Admin.Brokers.GetConfigAsync(master.Address, call.Token).ConfigureAwait(false);
         var setting = settings.GetValueOrDefault("brokerPermission");
         var isKnown = int.TryParse(setting, CultureInfo.InvariantCulture, out var permission);

@@ -22,9 +22,7 @@ internal static class BrokerRuntime
         var timeout = connection.Options.RequestTimeout > LeastTimeout ? connection.Options.RequestTimeout : LeastTimeout;
         var request = RemotingCommand.CreateRequest(RequestCode.GetBrokerRuntimeInfo);
         var answer = await connection.AskAsync(address, request, cancellationToken, timeout).ConfigureAwait(false);
-        return answer.Code == ResponseCode.Success
-            ? ResponseBody.Read(address, request.Code, answer, KvTable.Decode).Table
-            : throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
+        return ResponseBody.Read(address, request.Code, answer.Demand(address, request.Code), KvTable.Decode).Table;
     }
 
     extension(IReadOnlyDictionary<string, string> runtime)

@@ -1,3 +1,5 @@
+using RocketAspire.Remoting;
+
 namespace RocketAspire.Operations;
 
 /// <summary>
@@ -26,19 +28,7 @@ internal sealed class DeadLetterCount(string group, bool beginsThoroughly = fals
 
     public async Task<long> ReadAsync(OperationContext call)
     {
-        await _gate.WaitAsync(call.Token).ConfigureAwait(false);
-        try
-        {
-            return await CountAsync(call).ConfigureAwait(false);
-        }
-        finally
-        {
-            _gate.Release();
-        }
-    }
-
-    private async Task<long> CountAsync(OperationContext call)
-    {
+        using var turn = await SemaphoreTurn.TakeAsync(_gate, call.Token).ConfigureAwait(false);
         var count = 0L;
         var isUpperBound = false;
         RequestsPerMaster = 0;

@@ -91,15 +91,9 @@ internal sealed class KeyLookup(OperationContext call, string text, bool isId)
 
     private async Task<Limited<MessageRecord>> TryQueryAsync(string address, string inner)
     {
-        try
-        {
-            return await call.Reader.Messages.QueryAsync(address, QueryOf(inner, stored: default), call.Token).ConfigureAwait(false);
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read internal topics.
-            return new([], reachedLimit: false);
-        }
+        var query = call.Reader.Messages.QueryAsync(address, QueryOf(inner, stored: default), call.Token);
+        // The account may not read internal topics.
+        return await query.UnlessRefusedAsync().ConfigureAwait(false) ?? new([], reachedLimit: false);
     }
 
     private QueryMessageRequestHeader QueryOf(string topic, (DateTimeOffset? From, DateTimeOffset? To) stored) =>

@@ -4,6 +4,41 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
+internal enum PlaceKind
+{
+    /// <summary>Its topic has it, and the groups' offsets tell the rest.</summary>
+    InTopic,
+
+    /// <summary>Its topic was deleted. The broker's log keeps it until the file expires.</summary>
+    Deleted,
+
+    /// <summary>It waits for its time.</summary>
+    Delayed,
+
+    /// <summary>It waits for the end of its transaction.</summary>
+    Undecided,
+
+    /// <summary>The broker has stopped asking about its transaction.</summary>
+    GivenUp,
+
+    /// <summary>Its wait is over, and the broker has copied it to its topic.</summary>
+    Delivered,
+
+    Recalled,
+    RolledBack,
+
+    /// <summary>It belongs to a transaction, and the broker's index doesn't tell more.</summary>
+    Unknown,
+}
+
+/// <param name="DueAt">Of a delayed message; null when the broker doesn't tell its delay levels.</param>
+/// <param name="Copy">Of a delivered message: the record that consumers get.</param>
+internal sealed record MessagePlace(PlaceKind Kind, DateTimeOffset? DueAt = null, MessageRecord? Copy = null)
+{
+    /// <summary>Whether no consumer has the message yet, and one may still get it.</summary>
+    public bool IsWaiting => Kind is PlaceKind.Delayed or PlaceKind.Undecided or PlaceKind.GivenUp or PlaceKind.Unknown;
+}
+
 /// <summary>
 /// Tells where the messages of one broker are now. Brokers never change a record: they move a message by storing a copy with the same id,
 /// and their index still finds the old record, as it finds those of deleted topics.
@@ -41,19 +76,13 @@ internal sealed class MessagePlaces(OperationContext call, string address)
     /// <summary>Whether the record's queue was emptied after it. False also when the broker doesn't tell.</summary>
     public async Task<bool> IsDeletedAsync(MessageRecord record)
     {
-        try
-        {
-            var pulled = await new MessagePuller(call.Connection, GroupNames.Tools)
-                .PullAsync(address, record.Topic, record.QueueId, record.QueueOffset, 1, cancellationToken: call.Token)
-                .ConfigureAwait(false);
-            if (pulled.Messages is not [var current, ..]) return pulled.MaxOffset <= record.QueueOffset;
-            return current.QueueOffset == record.QueueOffset && current.PhysicalOffset > record.PhysicalOffset;
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read the topic, or the topic has lost this queue.
-            return false;
-        }
+        var pulled = await new MessagePuller(call.Connection, GroupNames.Tools)
+            .PullAsync(address, record.Topic, record.QueueId, record.QueueOffset, 1, cancellationToken: call.Token)
+            .AsTask().UnlessRefusedAsync().ConfigureAwait(false);
+        // The account may not read the topic, or the topic has lost this queue.
+        if (pulled is null) return false;
+        if (pulled.Messages is not [var current, ..]) return pulled.MaxOffset <= record.QueueOffset;
+        return current.QueueOffset == record.QueueOffset && current.PhysicalOffset > record.PhysicalOffset;
     }
 
     private async Task<MessagePlace?> DeliveredAsync(StoredMessage message)
@@ -86,16 +115,10 @@ internal sealed class MessagePlaces(OperationContext call, string address)
         var newest = halves.Concat(givenUp).Append(message.Record).MaxBy(static copy => copy.PhysicalOffset)!;
         if (newest.Topic == TopicNames.TransCheckMaxTime) return new(PlaceKind.GivenUp);
         if (halves.Count == 0) return new(PlaceKind.Unknown);
-        try
-        {
-            var isOpen = await (_openTest ??= WaitingQueues.OpenTestAsync(_broker)).ConfigureAwait(false);
-            if (isOpen(halves)) return new(PlaceKind.Undecided);
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read internal topics.
-            return new(PlaceKind.Unknown);
-        }
+        var isOpen = await (_openTest ??= WaitingQueues.OpenTestAsync(_broker)).UnlessRefusedAsync().ConfigureAwait(false);
+        // The account may not read internal topics.
+        if (isOpen is null) return new(PlaceKind.Unknown);
+        if (isOpen(halves)) return new(PlaceKind.Undecided);
 
         // The commit may have come during these requests.
         return await DeliveredAsync(message).ConfigureAwait(false) ?? new(_wasRefused ? PlaceKind.Unknown : PlaceKind.RolledBack);
@@ -103,29 +126,16 @@ internal sealed class MessagePlaces(OperationContext call, string address)
 
     private async Task<TimeSpan?> DelayOfQueueAsync(int queueId)
     {
-        try
-        {
-            var setup = await _broker.Setup.ConfigureAwait(false);
-            return WaitingQueues.Levels(setup.Settings.GetValueOrDefault("messageDelayLevel")).ElementAtOrDefault(queueId);
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read settings.
-            return null;
-        }
+        var setup = await _broker.Setup.UnlessRefusedAsync().ConfigureAwait(false);
+        if (setup is null) return null;
+        return WaitingQueues.Levels(setup.Settings.GetValueOrDefault("messageDelayLevel")).ElementAtOrDefault(queueId);
     }
 
     private async Task<List<MessageRecord>> CopiesAsync(string topic, StoredMessage message)
     {
-        try
-        {
-            return await call.Admin.Messages.FindAtAsync(address, topic, message.Id, call.Token).ConfigureAwait(false);
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not search this topic.
-            _wasRefused = true;
-            return [];
-        }
+        var copies = await call.Admin.Messages.FindAtAsync(address, topic, message.Id, call.Token)
+            .UnlessRefusedAsync().ConfigureAwait(false);
+        if (copies is null) _wasRefused = true;
+        return copies ?? [];
     }
 }

@@ -23,4 +23,19 @@ internal record OperationContext(
 
     /// <summary>Reads the cluster's brokers and gaps. The caller decides what the gaps mean for it.</summary>
     public Task<BrokerView> ViewAsync() => Admin.Views.ReadAsync(Token);
+
+    /// <summary>Asks for a few items at a time, and returns the answers in their order. The first failure ends the work.</summary>
+    public Task<TAnswer[]> AskEachAsync<TItem, TAnswer>(IEnumerable<TItem> items, Func<TItem, Task<TAnswer>> ask) =>
+        FewAtATime.SelectAsync(items, async item =>
+        {
+            var answer = await ask(item).ConfigureAwait(false);
+            Advance();
+            return answer;
+        }, Token);
+
+    public Task ChangeEachAsync<TItem>(IEnumerable<TItem> items, Func<TItem, Task> change) => AskEachAsync(items, async item =>
+    {
+        await change(item).ConfigureAwait(false);
+        return item;
+    });
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using RocketAspire.Client;
 using RocketAspire.Operations.Reading;
 
 namespace RocketAspire.Operations;
@@ -30,33 +29,25 @@ internal sealed class RecentRetries(OperationContext call, string master, string
         return !coversTime || _lastStoredMs.GetValueOrDefault(id) > afterMs;
     }
 
-    /// <summary>Concurrent callers share a reading. After one that is incomplete or has failed, no other follows.</summary>
+    /// <summary>Concurrent callers share a reading. After one that is incomplete, refused or failed, no other follows.</summary>
     private Task<bool> ReadingAsync()
     {
         lock (_gate)
         {
             if (_reading is { IsFaulted: true }) return Task.FromResult(false);
             var isOld = _reading is { IsCompletedSuccessfully: true, Result: true } && Stopwatch.GetElapsedTime(_readAt) >= Age;
-            return _reading is null || isOld ? _reading = TryReadAsync() : _reading;
+            return _reading is null || isOld ? _reading = TryReadAsync().UnlessRefusedAsync() : _reading;
         }
     }
 
     private async Task<bool> TryReadAsync()
     {
-        try
-        {
-            var queues = await _reader.TryListQueuesAsync(topic).ConfigureAwait(false);
-            if (queues is null) return false;
-            foreach (var queue in queues)
-                if (!await TryReadAsync(queue).ConfigureAwait(false)) return false;
-            _readAt = Stopwatch.GetTimestamp();
-            return true;
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read this topic.
-            return false;
-        }
+        var queues = await _reader.TryListQueuesAsync(topic).ConfigureAwait(false);
+        if (queues is null) return false;
+        foreach (var queue in queues)
+            if (!await TryReadAsync(queue).ConfigureAwait(false)) return false;
+        _readAt = Stopwatch.GetTimestamp();
+        return true;
     }
 
     private async Task<bool> TryReadAsync(QueueRange queue)

@@ -21,22 +21,18 @@ internal static class SendRules
         var master = Lookup.MasterOf(route, queue.BrokerName);
         await call.Connection.Features.DemandAsync(master, queue, message, options.RequestTimeout, call.Token).ConfigureAwait(false);
         if (message.LiteTopic is not null) return;
-        try
+
+        // An account that may only send can't read settings. The broker decides alone then.
+        if (message.Priority is null)
         {
-            if (message.Priority is null)
-            {
-                CheckDelay(message, await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false));
-            }
-            else if ((await MasterTables.TopicsAsync(call, master).ConfigureAwait(false)).GetValueOrDefault(message.Topic) is { } topic
-                && TopicSummary.KindOf(topic) != TopicKind.Priority)
-            {
-                throw new OperationException(Refusals.NoPriorities, message.Topic);
-            }
+            var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).UnlessRefusedAsync().ConfigureAwait(false);
+            if (settings is not null) CheckDelay(message, settings);
+            return;
         }
-        catch (RocketMQResponseException)
-        {
-            // An account that may only send can't read settings. The broker decides alone then.
-        }
+
+        var topics = await MasterTables.TopicsAsync(call, master).UnlessRefusedAsync().ConfigureAwait(false);
+        if (topics?.GetValueOrDefault(message.Topic) is { } topic && TopicSummary.KindOf(topic) != TopicKind.Priority)
+            throw new OperationException(Refusals.NoPriorities, message.Topic);
     }
 
     private static void CheckDelay(RocketMQMessage message, IReadOnlyDictionary<string, string> settings)

@@ -57,7 +57,8 @@ internal sealed class TableWriter<TEntry>(
 
     private async Task SendAsync(OperationContext call, string address, List<ITableWrite<TEntry>> writes)
     {
-        if (writes.Count == 1 || !await TakesListsAsync(call, address).ConfigureAwait(false))
+        // The account may not read settings or users.
+        if (writes.Count == 1 || !await TakesListsAsync(call, address).UnlessRefusedAsync().ConfigureAwait(false))
         {
             await call.ChangeEachAsync(writes, one => one.SendAsync(call)).ConfigureAwait(false);
             return;
@@ -78,23 +79,15 @@ internal sealed class TableWriter<TEntry>(
 
     private async Task<bool> TakesListsAsync(OperationContext call, string address)
     {
-        try
-        {
-            var setup = await BrokerSetup.ReadAsync(call.Connection, address, call.Token).ConfigureAwait(false);
-            if (setup.Release < firstWithLists) return false;
-            if (setup.IsEngine) return true;
-            // Apache's brokers check no permission for the entries of a list, so only an account that may change all of them sends one.
-            if (IsOn(setup, BrokerConf.AclEnable)) return false;
-            if (!IsOn(setup, AuthConf.AuthorizationEnabled)) return true;
-            if (call.Connection.Options.Credentials is not { } account) return false;
-            var user = await call.Admin.Users.GetAsync(address, account.AccessKey, call.Token).ConfigureAwait(false);
-            return UserInfo.Super.Equals(user?.UserType, StringComparison.OrdinalIgnoreCase);
-        }
-        catch (RocketMQResponseException)
-        {
-            // The account may not read settings or users.
-            return false;
-        }
+        var setup = await BrokerSetup.ReadAsync(call.Connection, address, call.Token).ConfigureAwait(false);
+        if (setup.Release < firstWithLists) return false;
+        if (setup.IsEngine) return true;
+        // Apache's brokers check no permission for the entries of a list, so only an account that may change all of them sends one.
+        if (IsOn(setup, BrokerConf.AclEnable)) return false;
+        if (!IsOn(setup, AuthConf.AuthorizationEnabled)) return true;
+        if (call.Connection.Options.Credentials is not { } account) return false;
+        var user = await call.Admin.Users.GetAsync(address, account.AccessKey, call.Token).ConfigureAwait(false);
+        return UserInfo.Super.Equals(user?.UserType, StringComparison.OrdinalIgnoreCase);
 
         static bool IsOn(BrokerSetup setup, BrokerConfKey key) => TableSettings.IsOn(setup.Settings.GetValueOrDefault(key.Name, ""));
     }

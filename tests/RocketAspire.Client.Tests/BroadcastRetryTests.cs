@@ -67,7 +67,7 @@ public sealed class BroadcastRetryTests : OnEmbeddedCluster
         Assert.Equal([0, 0, 0, 1], Received.Messages.Select(static one => one.QueueOffset));
     }
 
-    private async Task<RocketMQConsumerOptions> BroadcastAsync( int messages)
+    private async Task<RocketMQConsumerOptions> BroadcastAsync(int messages)
     {
         var topic = await Cluster.TopicAsync(queues: 1);
         foreach (var batch in Enumerable.Range(0, messages).Select(i => RocketMQMessage.Of(topic, i)).Chunk(500))

@@ -44,21 +44,21 @@ internal sealed class ConsoleServices : IAsyncDisposable
 
     public Preferences Texts { get; } = new();
 
-    public ClusterTopicChanges Topics => new(Actions, Gateway, Texts);
+    public ClusterTopicChanges Topics => new(Actions, Texts);
 
-    public ConsumerGroupChanges Groups => new(Actions, Gateway, Texts);
+    public ConsumerGroupChanges Groups => new(Actions, Texts);
 
-    public OffsetChanges Offsets => new(Actions, Gateway, Texts, Audit);
+    public OffsetChanges Offsets => new(Actions, Texts, Audit);
 
-    public BrokerChanges Brokers => new(Actions, Gateway, Texts);
+    public BrokerChanges Brokers => new(Actions, Texts);
 
-    public MessageChanges Messages => new(Actions, Gateway, Texts);
+    public MessageChanges Messages => new(Actions, Texts);
 
-    public ResendChanges Resends => new(Actions, Gateway, Texts, _resent, new(Gateway, Poller, TimeProvider.System));
+    public ResendChanges Resends => new(Actions, Texts, _resent, new(Gateway, Poller, TimeProvider.System));
 
-    public UserChanges Users => new(Actions, Gateway, Texts);
+    public UserChanges Users => new(Actions, Texts);
 
-    public AccountChanges Accounts => new(Actions, Gateway, Texts);
+    public AccountChanges Accounts => new(Actions, Texts);
 
     /// <summary>Starts polling and waits for the first result.</summary>
     public static async Task<ConsoleServices> StartAsync(string nameServers, string? folder = null, AclCredentials? account = null)

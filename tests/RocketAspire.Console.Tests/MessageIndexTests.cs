@@ -166,7 +166,7 @@ public sealed class MessageIndexTests : IAsyncLifetime
     }
 
     private async Task<List<MessageRecord>> FindEverywhereAsync(string text) =>
-        await AllTopicsSearch.FindAsync(Call, text, static _ => { }, static () => { }, Ct).ToListAsync(Ct);
+        await new AllTopicsSearch(Call, text, static _ => { }, static () => { }).FindAsync(Ct).ToListAsync(Ct);
 
     /// <summary>Checks that key and id find one record, in the message's topic and in all topics.</summary>
     /// <param name="storedIn">Null: an internal topic.</param>

@@ -11,7 +11,7 @@ public sealed class ProxyLoginTests
     [InlineData(null, "10.0.0.1", "--proxies")]
     public void Wrong_settings_of_a_proxy_are_reported(string? url, string? proxies, string expected)
     {
-        Assert.Null(PublicAddress.Read(url, proxies, out var problem));
+        var problem = Assert.Throws<InvalidDataException>(() => PublicAddress.Read(url, proxies)).Message;
         Assert.StartsWith(expected + ": ", problem, StringComparison.Ordinal);
     }
 }

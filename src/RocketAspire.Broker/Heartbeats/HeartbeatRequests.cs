@@ -19,7 +19,7 @@ internal sealed class HeartbeatRequests(
     ProducerTable producers, ConsumerGroupTable consumers, SubscriptionGroupTable groups, SendCheck check, FilterFactory filters,
     ReleaseRules rules, ILogger logger)
 {
-    /// <summary>HEART_BEAT (34): a client names its groups and what they subscribe to; its consumer groups get their retry topics.</summary>
+    /// <summary>HEART_BEAT (34): a client names its groups and their subscriptions; its consumer groups get their retry topics.</summary>
     public RemotingCommand Register(RemotingConnection connection, RemotingCommand request)
     {
         HeartbeatData heartbeat;

@@ -77,7 +77,7 @@ internal sealed class InvokeBrokerToResetOffsetProcessor(
         }
 
         if (!tables.ConsumerOffsets.Reset(header.Group, header.Topic, queueId, target))
-            return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetRequests.NotLeader);
+            return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetUpdates.NotLeader);
 
         var body = new QueueOffsetsBody([new(new(header.Topic, address.BrokerName, queueId), target)]);
         var refusal = consumers.Clients(header.Group).Count > 0 ? Tell(request, header, body) : null;
@@ -94,7 +94,7 @@ internal sealed class InvokeBrokerToResetOffsetProcessor(
             return request.CreateResponse(ResponseCode.SystemError, LiteGroups.WhyNoQueueOffset(header.Group, header.Topic));
         if (liveOptions.IsSlave) return request.CreateResponse(ResponseCode.SystemError, "a slave resets no offsets; ask its master");
         if (!liteGroups.Reset(header.Group, header.Topic, header.Timestamp, maySkip: header.IsForce))
-            return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetRequests.NotLeader);
+            return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetUpdates.NotLeader);
         var backlog = liteGroups.Backlog(header.Group, header.Topic) ?? [];
         var targets = new List<KeyValuePair<MessageQueue, long>>();
         for (var queueId = 0; queueId < tables.Topics.Find(header.Topic)?.ReadQueueNums; queueId++)
@@ -124,7 +124,7 @@ internal sealed class InvokeBrokerToResetOffsetProcessor(
                 return request.CreateResponse(ResponseCode.SystemError, $"Target offset {wanted} not in consume queue range [{min}-{max}]");
             var target = wanted ?? (header.Timestamp < 0 ? max : OffsetAtTime(header, queueId));
             if (!tables.ConsumerOffsets.Reset(header.Group, header.Topic, queueId, target))
-                return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetRequests.NotLeader);
+                return request.CreateResponse(ResponseCode.ServiceNotAvailable, OffsetUpdates.NotLeader);
             tables.ConsumerOffsets.Resets.Add(header.Group, header.Topic, queueId, target);
             tables.ConsumerOffsets.Pulled.Remove(header.Group, header.Topic);
             targets.Add(new(new(header.Topic, address.BrokerName, queueId), target));

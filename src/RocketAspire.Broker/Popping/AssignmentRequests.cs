@@ -18,8 +18,8 @@ internal sealed class AssignmentRequests(
     RequestModeTable modes, TableFile file, TopicQueues queues, ConsumerGroupTable consumers, LiveOptions liveOptions)
 {
     /// <summary>
-    /// QUERY_ASSIGNMENT (400): the broker shares out the queues of all brokers among a group's consumers, and says whether to pull or to pop
-    /// them.
+    /// QUERY_ASSIGNMENT (400): the broker shares out the queues of all brokers among a group's consumers, and says whether to pull or to
+    /// pop them.
     /// </summary>
     public async ValueTask<RemotingCommand?> AssignAsync(
         RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)

@@ -1,9 +1,7 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
-using RocketAspire.Store;
 
 namespace RocketAspire.Broker.Popping;
 
@@ -13,19 +11,9 @@ namespace RocketAspire.Broker.Popping;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/broker/src/main/java/org/apache/rocketmq/broker/processor/NotificationProcessor.java
 /// </remarks>
 internal sealed class NotificationProcessor(
-    PopCheck check,
-    PopPositions positions,
-    PopRetryTopics retryTopics,
-    OrderInfoTable orders,
-    PopHoldTable holds,
-    MessageStore store,
-    TopicConfigTable topics,
-    LiveOptions liveOptions,
-    TimeProvider time) : IRequestProcessor, IHeldPopOwner
+    PopCheck check, PopProbe probe, PopRetryTopics retryTopics, PopHoldTable holds, LiveOptions liveOptions, TimeProvider time)
+    : IRequestProcessor, IHeldPopOwner
 {
-    // The same limit as for a pop whose filter rejects nearly all messages.
-    private const int MaxReads = 64;
-
     public int Code => RequestCode.Notification;
 
     public ValueTask<RemotingCommand?> ProcessAsync(
@@ -54,7 +42,7 @@ internal sealed class NotificationProcessor(
 
         if (check.CheckFilter(header.ConsumerGroup, header.Topic, header.Exp, header.ExpType, out var filter) is { } wrong)
             return request.CreateResponse(wrong.Code, wrong.Remark);
-        var found = HasMessage(header, topic, filter);
+        var found = probe.HasMessage(header, topic, filter);
         if (!found && header.PollTime > 0)
         {
             var held = new HeldPop(
@@ -70,7 +58,7 @@ internal sealed class NotificationProcessor(
             var retries = retryTopics.ToRead(header.Topic, header.ConsumerGroup);
             if (holds.TryHold(held, retries, liveOptions.Current.Pop) == PopHold.Held)
             {
-                if (HasMessage(header, topic, filter)) holds.WakeNow(held);
+                if (probe.HasMessage(header, topic, filter)) holds.WakeNow(held);
                 return null;
             }
         }
@@ -78,46 +66,5 @@ internal sealed class NotificationProcessor(
         var response = request.CreateResponse(ResponseCode.Success);
         response.ExtFields.Add("hasMsg", found);
         return response;
-    }
-
-    /// <summary>Whether a pop would get a message. None is handed out.</summary>
-    private bool HasMessage(NotificationRequestHeader header, TopicConfig topic, IQueueFilter? filter)
-    {
-        if (header.QueueId >= 0 ? HasMessage(header, topic.TopicName, header.QueueId, filter) : HasMessageInAny(header, topic, filter))
-            return true;
-        foreach (var name in retryTopics.ToRead(header.Topic, header.ConsumerGroup))
-        {
-            if (topics.Find(name) is { } retry && HasMessageInAny(header, retry, retryTopics.FilterOf(name))) return true;
-        }
-
-        return false;
-    }
-
-    private bool HasMessageInAny(NotificationRequestHeader header, TopicConfig topic, IQueueFilter? filter)
-    {
-        for (var queueId = 0; queueId < topic.ReadQueueNums; queueId++)
-        {
-            if (HasMessage(header, topic.TopicName, queueId, filter)) return true;
-        }
-
-        return false;
-    }
-
-    private bool HasMessage(NotificationRequestHeader header, string topic, int queueId, IQueueFilter? filter)
-    {
-        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (header.Order && orders.Blocks(header.AttemptId, header.Topic, header.ConsumerGroup, queueId, now)) return false;
-        var at = positions.Peek(header.ConsumerGroup, topic, queueId);
-        for (var reads = 0; store.QueueBounds(topic, queueId).Max > at; reads++)
-        {
-            // A false notification costs one empty pop, while a missing one makes the consumer wait.
-            if (filter is null || reads == MaxReads) return true;
-            var read = store.ReadQueue(topic, queueId, at, 1, 1, filter);
-            if (read.Count > 0) return true;
-            if (read.NextBeginOffset <= at) return false;
-            at = read.NextBeginOffset;
-        }
-
-        return false;
     }
 }

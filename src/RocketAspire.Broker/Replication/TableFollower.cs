@@ -85,6 +85,7 @@ internal sealed class TableFollower(
         var ownLogEnd = store.MaxPhysicalOffset;
         ReleaseHeld(ownLogEnd);
         foreach (var update in updates) Take(update, ownLogEnd < logEnd ? logEnd : null);
+        _isNew = false;
     }
 
     private void ForgetHeld()
@@ -153,7 +154,6 @@ internal sealed class TableFollower(
     {
         var (table, copy, delta) = update;
         var isFirstOfNewSlave = _isNew && table is ConsumerOffsetTable;
-        if (isFirstOfNewSlave) _isNew = false;
         if (missingLogEnd is { } logEnd && !isFirstOfNewSlave && _held.TryGetValue(table.FileName, out var held))
         {
             if (delta is null) held.AddWholeTable(copy.Content.Span, logEnd);

@@ -149,6 +149,27 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public Task<IReadOnlyList<T>> FromEachNodeAsync<T>(IEnumerable<BrokerEndpoint> nodes, Func<BrokerEndpoint, Task<T>> ask) =>
         FromGroupsAsync(nodes.Chunk(1), ask);
 
+    /// <summary>Reads a table of each broker group, and returns the entries by their name and then by the group's name.</summary>
+    public async Task<SortedDictionary<string, Dictionary<string, TEntry>>> JoinTablesAsync<TTable, TEntry>(
+        Func<TableComparison, Task<TTable>> read, Func<TTable, IEnumerable<KeyValuePair<string, TEntry>>> entriesOf,
+        CancellationToken cancellationToken)
+    {
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var tables = await FromEachAsync(view, async node =>
+            (node.BrokerName, await read(TablesOf(node.Address, cancellationToken)).ConfigureAwait(false))).ConfigureAwait(false);
+        var joined = new SortedDictionary<string, Dictionary<string, TEntry>>(StringComparer.Ordinal);
+        foreach (var (broker, table) in tables)
+        {
+            foreach (var (name, entry) in entriesOf(table))
+            {
+                if (!joined.TryGetValue(name, out var entries)) joined[name] = entries = new(StringComparer.Ordinal);
+                entries[broker] = entry;
+            }
+        }
+
+        return joined;
+    }
+
     public void Report(IEnumerable<ClusterGap> gaps)
     {
         foreach (var gap in gaps)

@@ -36,36 +36,22 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
             static node => node.Address,
             StringComparer.Ordinal
         );
-        var plans = await Task.WhenAll(
-                status
-                    .Where(queue => addresses.ContainsKey(queue.Key.BrokerName) && queue.Value.MaxOffset > queue.Value.MinOffset)
-                    .Select(async queue =>
-                    {
-                        var address = addresses[queue.Key.BrokerName];
-                        var (min, max) = (queue.Value.MinOffset, queue.Value.MaxOffset);
-                        var begin = scan.From is { } from
-                            ? await topics
-                                .SearchOffsetAsync(address, scan.Topic, queue.Key.QueueId, from, cancellationToken)
-                                .ConfigureAwait(false)
-                            : min;
-                        // Includes one more message, because the broker may return the offset of the last message instead of the one after
-                        // it.
-                        var end = scan.To is { } to
-                            ? await topics
-                                .SearchOffsetAsync(address, scan.Topic, queue.Key.QueueId, to.AddMilliseconds(1), cancellationToken)
-                                .ConfigureAwait(false) + 1
-                            : max;
-                        return new QueueScan(
-                            address,
-                            scan.Topic,
-                            queue.Key.QueueId,
-                            Math.Clamp(begin, min, max),
-                            Math.Clamp(end, min, max)
-                        );
-                    })
-            )
-            .ConfigureAwait(false);
+        var filled = status.Where(queue => addresses.ContainsKey(queue.Key.BrokerName) && queue.Value.MaxOffset > queue.Value.MinOffset);
+        var plans = await Task.WhenAll(filled.Select(queue => PlanQueueAsync(queue.Key, queue.Value))).ConfigureAwait(false);
         return [.. plans.Where(static queue => queue.Left > 0)];
+
+        async Task<QueueScan> PlanQueueAsync(MessageQueue queue, TopicOffset range)
+        {
+            var address = addresses[queue.BrokerName];
+            var (min, max) = (range.MinOffset, range.MaxOffset);
+            var begin = scan.From is { } from ? await SearchAsync(from).ConfigureAwait(false) : min;
+            // Includes one more message, because the broker may return the offset of the last message instead of the one after it.
+            var end = scan.To is { } to ? await SearchAsync(to.AddMilliseconds(1)).ConfigureAwait(false) + 1 : max;
+            return new(address, scan.Topic, queue.QueueId, Math.Clamp(begin, min, max), Math.Clamp(end, min, max));
+
+            Task<long> SearchAsync(DateTimeOffset time) =>
+                topics.SearchOffsetAsync(address, scan.Topic, queue.QueueId, time, cancellationToken);
+        }
     }
 
     private async IAsyncEnumerable<MessageRecord> ForwardsAsync(

@@ -3,13 +3,10 @@ using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Messages;
 
-internal sealed class SendInterception
+internal sealed class SendInterception(IReadOnlyList<ISendInterceptor> interceptors, SendContext context, ILogger logger)
 {
-    private readonly InterceptorChain<ISendInterceptor> _chain;
-    private readonly SendContext _context;
-
-    private SendInterception(IReadOnlyList<ISendInterceptor> interceptors, SendContext context, ILogger logger) =>
-        (_chain, _context) = (new InterceptorChain<ISendInterceptor>(interceptors, logger), context);
+    private readonly InterceptorChain<ISendInterceptor> _chain = new(interceptors, logger);
+    private readonly SendContext _context = context;
 
     public IReadOnlyList<RocketMQMessage> Messages => _context.Messages;
 

@@ -14,8 +14,9 @@ internal static class ReaderSpans
     }
 
     /// <summary>Returns the same messages. The body of a loop over them runs in each message's span.</summary>
-    public static IAsyncEnumerable<RocketMQReceivedMessage> Around(IAsyncEnumerable<RocketMQReceivedMessage> messages) =>
-        new Sequence(messages);
+    /// <param name="beforeNext">Runs in the reader's execution context each time that it asks for a message.</param>
+    public static IAsyncEnumerable<RocketMQReceivedMessage> Around(
+        IAsyncEnumerable<RocketMQReceivedMessage> messages, Action? beforeNext = null) => new Sequence(messages, beforeNext);
 
     public static ProcessSpan? Process(RocketMQReceivedMessage message)
     {
@@ -53,14 +54,16 @@ internal static class ReaderSpans
                 $"{name} {message.Topic}", kind, parent, TagsOf(type, receive, [message], name), TelemetryObserver.LinksTo([parent]))
             : null;
 
-    private sealed class Sequence(IAsyncEnumerable<RocketMQReceivedMessage> messages) : IAsyncEnumerable<RocketMQReceivedMessage>
+    private sealed class Sequence(IAsyncEnumerable<RocketMQReceivedMessage> messages, Action? beforeNext)
+        : IAsyncEnumerable<RocketMQReceivedMessage>
     {
         public IAsyncEnumerator<RocketMQReceivedMessage> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-            new Enumerator(messages.GetAsyncEnumerator(cancellationToken));
+            new Enumerator(messages.GetAsyncEnumerator(cancellationToken), beforeNext);
     }
 
     /// <summary>No member is async, because an async method can't change its caller's current span.</summary>
-    private sealed class Enumerator(IAsyncEnumerator<RocketMQReceivedMessage> messages) : IAsyncEnumerator<RocketMQReceivedMessage>
+    private sealed class Enumerator(IAsyncEnumerator<RocketMQReceivedMessage> messages, Action? beforeNext)
+        : IAsyncEnumerator<RocketMQReceivedMessage>
     {
         private ProcessSpan? _span;
 
@@ -76,6 +79,7 @@ internal static class ReaderSpans
         public ValueTask<bool> MoveNextAsync()
         {
             EndSpan();
+            beforeNext?.Invoke();
             return messages.MoveNextAsync();
         }
 

@@ -11,45 +11,23 @@ public sealed record PublicAddress(Uri Url, IReadOnlyList<IPNetwork> Proxies)
 {
     /// <param name="url">The first switch; null or empty: there is no proxy.</param>
     /// <param name="proxies">The second switch: addresses and networks, separated by commas.</param>
-    /// <param name="problem">One line with the wrong setting; null when both are valid.</param>
-    public static PublicAddress? Read(string? url, string? proxies, out string? problem)
+    /// <exception cref="InvalidDataException">The message is one line with the wrong setting.</exception>
+    public static PublicAddress? Read(string? url, string? proxies)
     {
-        problem = null;
         if (string.IsNullOrEmpty(url))
-        {
-            if (!string.IsNullOrEmpty(proxies)) problem = "--proxies: this switch needs --public-url";
-            return null;
-        }
+            return string.IsNullOrEmpty(proxies) ? null : throw new InvalidDataException("--proxies: this switch needs --public-url");
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed is not { Scheme: "https" or "http", PathAndQuery: "/" })
+            throw new InvalidDataException($"--public-url: '{url}' is not an address without a path, such as https://rocketmq.example.com");
 
-        if (
-            !Uri.TryCreate(url, UriKind.Absolute, out var parsed)
-            || (parsed.Scheme != Uri.UriSchemeHttps && parsed.Scheme != Uri.UriSchemeHttp)
-            || parsed.PathAndQuery != "/"
-        )
-        {
-            problem = $"--public-url: '{url}' is not an address without a path, such as https://rocketmq.example.com";
-            return null;
-        }
+        var parts = (proxies ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return new(parsed, Array.ConvertAll(parts, NetworkOf));
 
-        var networks = new List<IPNetwork>();
-        foreach (var part in (proxies ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        static IPNetwork NetworkOf(string text)
         {
-            if (IPNetwork.TryParse(part, out var network))
-            {
-                networks.Add(network);
-            }
-            else if (IPAddress.TryParse(part, out var address))
-            {
-                networks.Add(new IPNetwork(address, address.GetAddressBytes().Length * 8));
-            }
-            else
-            {
-                problem = $"--proxies: '{part}' is neither an IP address nor a network such as 10.0.0.0/8";
-                return null;
-            }
+            if (IPNetwork.TryParse(text, out var network)) return network;
+            if (IPAddress.TryParse(text, out var address)) return new(address, address.GetAddressBytes().Length * 8);
+            throw new InvalidDataException($"--proxies: '{text}' is neither an IP address nor a network such as 10.0.0.0/8");
         }
-
-        return new(parsed, networks);
     }
 
     /// <summary>Whether a browser's header Origin names this address.</summary>

@@ -6,8 +6,7 @@ using RocketAspire.Protocol.Headers;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class AccountChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
-    : ChangeSource(actions, gateway, texts)
+public sealed class AccountChanges(ClusterActions actions, Preferences texts) : ChangeSource(actions, texts)
 {
     private const string Saved = "Account saved";
     private const string AddressesChanged = "Addresses without an account changed";

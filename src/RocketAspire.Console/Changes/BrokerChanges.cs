@@ -4,7 +4,7 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class BrokerChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class BrokerChanges(ClusterActions actions, Preferences texts) : ChangeSource(actions, texts)
 {
     /// <param name="opened">The value that the page showed.</param>
     public PendingChange Set(string group, string address, string key, string opened, string value) =>

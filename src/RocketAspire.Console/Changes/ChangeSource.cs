@@ -6,7 +6,7 @@ using RocketAspire.Operations;
 namespace RocketAspire.Console.Changes;
 
 /// <summary>Offers pages the changes of one kind, with previews in the user's language.</summary>
-public abstract class ChangeSource(ClusterActions actions, ClusterGateway gateway, Preferences texts)
+public abstract class ChangeSource(ClusterActions actions, Preferences texts)
 {
     protected Preferences L => texts;
 
@@ -35,7 +35,7 @@ public abstract class ChangeSource(ClusterActions actions, ClusterGateway gatewa
     /// <summary>Begins a change that reaches only one broker.</summary>
     private protected PendingChange BeginOnOne(Change change, Func<OperationContext, Task<Proposal>> plan)
     {
-        return new(actions, gateway, change, PlanAsync) { Translate = text => L[text] };
+        return new(actions, change, PlanAsync) { Translate = text => L[text] };
 
         Task<Proposal> PlanAsync(OperationContext call) => actions.MixesClusters
             ? throw new OperationException(L["the name servers belong to different clusters; correct them on Ops"])

@@ -5,8 +5,7 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class ClusterTopicChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
-    : ChangeSource(actions, gateway, texts)
+public sealed class ClusterTopicChanges(ClusterActions actions, Preferences texts) : ChangeSource(actions, texts)
 {
     public const string Deleted = "Topic deleted";
 

@@ -9,9 +9,8 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class DeadLetterResend(
-    ClusterActions actions, ClusterGateway gateway, Preferences texts, CurrentUser user, ResentMessages resent, JobList jobs)
-    : ChangeSource(actions, gateway, texts)
+public sealed class DeadLetterResend(ClusterActions actions, Preferences texts, CurrentUser user, ResentMessages resent, JobList jobs)
+    : ChangeSource(actions, texts)
 {
     private const int MaxConsecutiveFailures = 3;
 

@@ -5,8 +5,7 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class MessageChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts)
-    : ChangeSource(actions, gateway, texts)
+public sealed class MessageChanges(ClusterActions actions, Preferences texts) : ChangeSource(actions, texts)
 {
     public PendingChange Send(RocketMQMessage message, Action<SendResult> onSent) =>
         BeginOnOne(new("Message sent", message.Topic), async call =>

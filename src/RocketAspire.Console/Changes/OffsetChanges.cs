@@ -11,8 +11,7 @@ namespace RocketAspire.Console.Changes;
 /// So an undo works after a restart, and for changes of another user. Apache's brokers before 5.2, and the engine when it behaves like 4.9,
 /// can't set the offset of one queue while clients are connected. There an undo is refused instead of moving all queues.
 /// </summary>
-public sealed class OffsetChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts, AuditLog audit)
-    : ChangeSource(actions, gateway, texts)
+public sealed class OffsetChanges(ClusterActions actions, Preferences texts, AuditLog audit) : ChangeSource(actions, texts)
 {
     private const string WasReset = "Offsets reset";
     private const string Skipped = "Backlog skipped";

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using RocketAspire.Console.Audit;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Console.Changes;
 
@@ -13,13 +14,12 @@ namespace RocketAspire.Console.Changes;
 public sealed class PendingChange
 {
     private readonly ClusterActions _actions;
-    private readonly ClusterGateway _gateway;
     private readonly Func<OperationContext, Task<Proposal>> _plan;
     private readonly ConcurrentQueue<string> _notes = [];
 
     /// <param name="plan">Reads the cluster and makes all checks. It runs for each preview and again before the write.</param>
-    internal PendingChange(ClusterActions actions, ClusterGateway gateway, Change change, Func<OperationContext, Task<Proposal>> plan) =>
-        (_actions, _gateway, Change, _plan) = (actions, gateway, change, plan);
+    internal PendingChange(ClusterActions actions, Change change, Func<OperationContext, Task<Proposal>> plan) =>
+        (_actions, Change, _plan) = (actions, change, plan);
 
     public Change Change { get; }
 
@@ -44,28 +44,21 @@ public sealed class PendingChange
     public async Task<bool> TryApplyAsync()
     {
         _actions.DemandPermission();
-        await _gateway.OneChange.WaitAsync().ConfigureAwait(false);
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_actions.Gateway.OneChange).ConfigureAwait(false);
+        IsRenewed = false;
+        var now = await PlanOrRecordAsync().ConfigureAwait(false);
+        if (!now.IsCoveredBy(Preview))
         {
-            IsRenewed = false;
-            var now = await PlanOrRecordAsync().ConfigureAwait(false);
-            if (!now.IsCoveredBy(Preview))
-            {
-                (IsRenewed, Preview) = (Preview is not null, now);
-                return false;
-            }
+            (IsRenewed, Preview) = (Preview is not null, now);
+            return false;
+        }
 
-            // After a failure, a part may be written, and the preview would be wrong.
-            Preview = null;
-            var change = Change with { Before = now.Before, After = now.After };
-            if (now.StartsJob) await now.ApplyAsync().ConfigureAwait(false);
-            else await _actions.ChangeAsync(change, now.ApplyAsync).ConfigureAwait(false);
-            return true;
-        }
-        finally
-        {
-            _gateway.OneChange.Release();
-        }
+        // After a failure, a part may be written, and the preview would be wrong.
+        Preview = null;
+        var change = Change with { Before = now.Before, After = now.After };
+        if (now.StartsJob) await now.ApplyAsync().ConfigureAwait(false);
+        else await _actions.ChangeAsync(change, now.ApplyAsync).ConfigureAwait(false);
+        return true;
     }
 
     private async Task<Proposal> PlanOrRecordAsync()
@@ -84,7 +77,7 @@ public sealed class PendingChange
     private async Task<Proposal> PlanAsync()
     {
         _notes.Clear();
-        var proposal = await _plan(_gateway.Context with { Note = _notes.Enqueue, Translate = Translate }).ConfigureAwait(false);
+        var proposal = await _plan(_actions.Gateway.Context with { Note = _notes.Enqueue, Translate = Translate }).ConfigureAwait(false);
         proposal = proposal with { Warnings = [.. proposal.Warnings.Union(_notes.Order(StringComparer.Ordinal))] };
         _notes.Clear();
         return proposal;

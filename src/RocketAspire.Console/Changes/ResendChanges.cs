@@ -17,9 +17,8 @@ public enum ResendTarget
 }
 
 /// <summary>Delivers a stored message again, only once unless the user asks for more.</summary>
-public sealed class ResendChanges(
-    ClusterActions actions, ClusterGateway gateway, Preferences texts, ResentMessages resent, WaitingMessageReader waiting)
-    : ChangeSource(actions, gateway, texts)
+public sealed class ResendChanges(ClusterActions actions, Preferences texts, ResentMessages resent, WaitingMessageReader waiting)
+    : ChangeSource(actions, texts)
 {
     private string WasResent =>
         L["This message was already resent, so the console didn't send it again. To send it anyway, tick the box in the dialog."];

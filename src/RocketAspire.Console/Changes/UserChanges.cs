@@ -5,7 +5,7 @@ using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Changes;
 
-public sealed class UserChanges(ClusterActions actions, ClusterGateway gateway, Preferences texts) : ChangeSource(actions, gateway, texts)
+public sealed class UserChanges(ClusterActions actions, Preferences texts) : ChangeSource(actions, texts)
 {
     public PendingChange Save(UserEdit edit) => BeginAccess(new("User saved", edit.Wanted.Name), call => PlanAsync(call, edit));
 

@@ -30,6 +30,8 @@ public sealed class ClusterActions(
 
     public string ClusterName => gateway.Cluster ?? string.Join(';', gateway.NameServers);
 
+    internal ClusterGateway Gateway => gateway;
+
     internal bool MixesClusters => poller.Current.MixesClusters;
 
     /// <summary>Whether an entry is about this cluster. A name may have meant another one, and addresses get added.</summary>

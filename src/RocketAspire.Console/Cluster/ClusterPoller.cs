@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -25,7 +26,7 @@ public sealed class ClusterPoller(
     private const int TopicsPerPoll = 100;
     private const int MaxPollsPerLists = 15;
 
-    private readonly SemaphoreSlim _pollRequested = new(0, 1);
+    private readonly WakeSignal _pollRequested = new(TimeProvider.System);
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ClusterSnapshot _current = ClusterSnapshot.Empty;
     private int _polls;
@@ -45,14 +46,7 @@ public sealed class ClusterPoller(
     public void PollNow()
     {
         _wantsTables = true;
-        try
-        {
-            _pollRequested.Release();
-        }
-        catch (SemaphoreFullException)
-        {
-            // Another caller has already requested the poll.
-        }
+        _pollRequested.Set();
     }
 
     /// <summary>Waits up to 4 s for the first poll, so that the first page can show data.</summary>
@@ -91,8 +85,7 @@ public sealed class ClusterPoller(
 
             _first.TrySetResult();
             Changed?.Invoke();
-            Task next = _pollRequested.WaitAsync(options.PollInterval, stoppingToken);
-            await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _pollRequested.WaitAsync(options.PollInterval, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -123,40 +123,32 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     )
     {
         var start = time.GetTimestamp();
-        try
+        var (all, failure) = await ClusterAnswer.OfAsync(_ofAllClusters.GetClusterInfoAsync(address, cancellationToken))
+            .ConfigureAwait(false);
+        if (all is null) return (new NameServerState(address, failure!.Message, time.GetElapsedTime(start), []), null, failure);
+
+        var info = all.Of(gateway.Target.Cluster);
+        var brokers = info.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).Order(StringComparer.Ordinal);
+        var state = new NameServerState(address, null, time.GetElapsedTime(start), [.. brokers])
         {
-            var all = await _ofAllClusters.GetClusterInfoAsync(address, cancellationToken).ConfigureAwait(false);
-            var info = all.Of(gateway.Target.Cluster);
-            var brokers = info.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).Order(StringComparer.Ordinal);
-            var state = new NameServerState(address, null, time.GetElapsedTime(start), [.. brokers])
-            {
-                Clusters = [.. all.BrokerAddrTable.Values.Select(static group => group.Cluster).Distinct()],
-            };
-            return (state, info, null);
-        }
-        catch (Exception e) when (IsClusterFault(e))
-        {
-            return (new NameServerState(address, e.Message, time.GetElapsedTime(start), []), null, e);
-        }
+            Clusters = [.. all.BrokerAddrTable.Values.Select(static group => group.Cluster).Distinct()],
+        };
+        return (state, info, null);
     }
 
     private async Task<BrokerState> ReadNodeAsync(BrokerState node, CancellationToken cancellationToken)
     {
-        try
+        var (settings, failure) = await ClusterAnswer.OfAsync(gateway.Admin.Brokers.GetConfigAsync(node.Address, cancellationToken))
+            .ConfigureAwait(false);
+        if (failure is null) return WithSettings(node, settings!);
+
+        var refusal = AclRefusal.Of(failure);
+        return node with
         {
-            var settings = await gateway.Admin.Brokers.GetConfigAsync(node.Address, cancellationToken).ConfigureAwait(false);
-            return WithSettings(node, settings);
-        }
-        catch (Exception e) when (IsClusterFault(e))
-        {
-            var refusal = AclRefusal.Of(e);
-            return node with
-            {
-                Health = refusal is null ? BrokerHealth.Silent : BrokerHealth.Refusing,
-                Refusal = refusal,
-                Problem = refusal?.Text ?? e.Message,
-            };
-        }
+            Health = refusal is null ? BrokerHealth.Silent : BrokerHealth.Refusing,
+            Refusal = refusal,
+            Problem = refusal?.Text ?? failure.Message,
+        };
     }
 
     private async Task<BrokerState[]> ReadBrokersAsync(BrokerView view, CancellationToken cancellationToken)
@@ -225,29 +217,17 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             }
         }
 
-        return now with { Producers = ProducersOf(found), UnknownProducers = unknown };
+        var clients = found.GroupBy(static one => (one.Group, one.Client.ClientId))
+            .OrderBy(static same => same.Key.Group, StringComparer.Ordinal);
+        return now with { Producers = [.. clients.Select(ProducerOf)], UnknownProducers = unknown };
     }
 
-    private static List<ProducerClient> ProducersOf(List<(string Group, ProducerInfo Client, string Broker)> found)
+    /// <param name="sightings">One client, as each broker knows it.</param>
+    private static ProducerClient ProducerOf(IEnumerable<(string Group, ProducerInfo Client, string Broker)> sightings)
     {
-        return
-        [
-            .. found
-                .GroupBy(static f => (f.Group, f.Client.ClientId))
-                .OrderBy(static g => g.Key.Group, StringComparer.Ordinal)
-                .Select(static g =>
-                {
-                    var client = g.MaxBy(static f => f.Client.LastUpdateTimestamp).Client;
-                    return new ProducerClient(
-                        g.Key.Group,
-                        client.ClientId,
-                        client.RemoteIp,
-                        client.Language,
-                        client.Version,
-                        DateTimeOffset.FromUnixTimeMilliseconds(client.LastUpdateTimestamp),
-                        [.. g.Select(static f => f.Broker).Distinct()]
-                    );
-                }),
-        ];
+        var (group, client, _) = sightings.MaxBy(static one => one.Client.LastUpdateTimestamp);
+        var lastSeen = DateTimeOffset.FromUnixTimeMilliseconds(client.LastUpdateTimestamp);
+        var brokers = sightings.Select(static one => one.Broker).Distinct();
+        return new(group, client.ClientId, client.RemoteIp, client.Language, client.Version, lastSeen, [.. brokers]);
     }
 }

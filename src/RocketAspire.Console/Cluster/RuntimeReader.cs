@@ -49,19 +49,15 @@ internal sealed class RuntimeReader(TimeProvider time)
     private async Task<Reading> ReadAsync(RocketMQConnection connection, string address, CancellationToken cancellationToken)
     {
         var asked = time.GetUtcNow();
-        try
-        {
-            var runtime = await BrokerRuntime.ReadAsync(connection, address, cancellationToken).ConfigureAwait(false);
-            var answered = time.GetUtcNow();
-            // A slow broker rests for as long as it has worked, so that the console doesn't keep one of its cores busy.
-            var took = answered - asked;
-            var ahead = ClockRule.LeastAhead(runtime, asked, answered);
-            return new(runtime, ahead, null, took > PollWait ? answered + took : null, answered);
-        }
-        catch (Exception e) when (ClusterReader.IsClusterFault(e))
-        {
-            return new(null, null, e.Message, null, null);
-        }
+        var (runtime, failure) = await ClusterAnswer.OfAsync(BrokerRuntime.ReadAsync(connection, address, cancellationToken))
+            .ConfigureAwait(false);
+        if (failure is not null) return new(null, null, failure.Message, null, null);
+
+        var answered = time.GetUtcNow();
+        // A slow broker rests for as long as it has worked, so that the console doesn't keep one of its cores busy.
+        var took = answered - asked;
+        var ahead = ClockRule.LeastAhead(runtime!, asked, answered);
+        return new(runtime, ahead, null, took > PollWait ? answered + took : null, answered);
     }
 
     /// <param name="NextAt">The earliest time for the next request; null: the next poll.</param>

@@ -8,19 +8,13 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Console.Finding;
 
 /// <summary>Finds messages by key or producer's id in all topics. Brokers index messages by topic, so each topic needs a request.</summary>
-internal static class AllTopicsSearch
+/// <param name="call">The cluster. Its reader skips the brokers that don't answer.</param>
+/// <param name="onCut">Called for each topic that may have more matches than its brokers return.</param>
+internal sealed class AllTopicsSearch(OperationContext call, string text, Action<ScanProgress> progress, Action onCut)
 {
     private const int MaxRequests = 8;
 
-    /// <param name="call">The cluster. Its reader skips the brokers that don't answer.</param>
-    /// <param name="onCut">Called for each topic that may have more matches than its brokers return.</param>
-    public static async IAsyncEnumerable<MessageRecord> FindAsync(
-        OperationContext call,
-        string text,
-        Action<ScanProgress> progress,
-        Action onCut,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
+    public async IAsyncEnumerable<MessageRecord> FindAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // The pages' list of topics may lack one that a producer has just created.
         var topics = await call.Reader.Topics.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -31,8 +25,7 @@ internal static class AllTopicsSearch
             .ToList();
         var found = Channel.CreateBounded<MessageRecord>(MaxRequests);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var searching = Task.Run(
-            () => SearchAsync(call, ordered, text, progress, onCut, found.Writer, stop.Token), CancellationToken.None);
+        var searching = Task.Run(() => SearchAsync(ordered, found.Writer, stop.Token), CancellationToken.None);
         var seen = new HashSet<string>(StringComparer.Ordinal);
         try
         {
@@ -47,15 +40,7 @@ internal static class AllTopicsSearch
         }
     }
 
-    private static async Task SearchAsync(
-        OperationContext call,
-        IReadOnlyList<TopicSummary> topics,
-        string text,
-        Action<ScanProgress> progress,
-        Action onCut,
-        ChannelWriter<MessageRecord> found,
-        CancellationToken cancellationToken
-    )
+    private async Task SearchAsync(List<TopicSummary> topics, ChannelWriter<MessageRecord> found, CancellationToken cancellationToken)
     {
         var done = 0;
         progress(new(0, topics.Count));

@@ -44,15 +44,8 @@ internal sealed class LetterFigures(string group)
         if (!isDue) return;
         _counted = (now, Stock, ended);
         var count = _count ??= new(group, beginsThoroughly: true);
-        try
-        {
-            var open = await count.ReadAsync(call).ConfigureAwait(false);
-            (Open, IsOpenUpperBound) = (open, count.IsUpperBound);
-        }
-        catch (Exception e) when (ClusterReader.IsClusterFault(e))
-        {
-            // A broker doesn't answer, or the account may not read the offsets of the tools' group.
-            Open = null;
-        }
+        // It fails when a broker doesn't answer, or the account may not read the offsets of the tools' group.
+        var (open, failure) = await ClusterAnswer.OfAsync(count.ReadAsync(call)).ConfigureAwait(false);
+        (Open, IsOpenUpperBound) = (failure is null ? open : null, count.IsUpperBound);
     }
 }

@@ -11,28 +11,28 @@ namespace RocketAspire.Console.Messages;
 /// <summary>Writes messages as CSV or JSON while it reads them, so that only one message at a time is in memory.</summary>
 public static class MessageExport
 {
-    private static readonly string[] Columns =
+    private static readonly (string Name, Func<CsvMessage, string> Of)[] Columns =
     [
-        "messageId",
-        "offsetMessageId",
-        "topic",
-        "originalTopic",
-        "queueId",
-        "queueOffset",
-        "bornTime",
-        "storeTime",
-        "bornHost",
-        "storeHost",
-        "reconsumeTimes",
-        "tags",
-        "keys",
-        "properties",
-        "bodyBytes",
-        "bodyEncoding",
-        "body",
-        "flag",
-        "compressed",
-        "problem",
+        ("messageId", static message => message.Id),
+        ("offsetMessageId", static message => message.Received.OffsetMessageId),
+        ("topic", static message => message.Record.Topic),
+        ("originalTopic", static message => message.OriginalTopic),
+        ("queueId", static message => Number(message.Record.QueueId)),
+        ("queueOffset", static message => Number(message.Record.QueueOffset)),
+        ("bornTime", static message => MessageJson.Time(message.Received.BornAt)),
+        ("storeTime", static message => MessageJson.Time(message.Received.StoredAt)),
+        ("bornHost", static message => message.Record.BornHost.ToString()),
+        ("storeHost", static message => message.Record.StoreHost.ToString()),
+        ("reconsumeTimes", static message => Number(message.Record.ReconsumeTimes)),
+        ("tags", static message => message.Received.Tag ?? ""),
+        ("keys", static message => string.Join(' ', message.Received.Keys)),
+        ("properties", static message => JsonSerializer.Serialize(message.Received.Properties, Relaxed)),
+        ("bodyBytes", static message => Number(message.Body.Length)),
+        ("bodyEncoding", static message => message.Encoded.Encoding),
+        ("body", static message => message.Encoded.Text),
+        ("flag", static message => Number(message.Record.Flag)),
+        ("compressed", static message => message.IsCompressed ? "true" : "false"),
+        ("problem", static message => message.Problem ?? ""),
     ];
 
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -53,7 +53,7 @@ public static class MessageExport
     )
     {
         var isCsv = format == ExportFormat.Csv;
-        Put(to, isCsv ? "\uFEFF" + string.Join(',', Columns) + "\r\n" : "[");
+        Put(to, isCsv ? "\uFEFF" + string.Join(',', Columns.Select(static column => column.Name)) + "\r\n" : "[");
         var isFirst = true;
         await foreach (var record in messages.WithCancellation(cancellationToken).ConfigureAwait(false))
         {
@@ -83,33 +83,8 @@ public static class MessageExport
 
     private static void PutCsv(PipeWriter to, MessageRecord record)
     {
-        var message = new DecodedMessage(record);
-        var (encoding, body) = BodyOf(message.Body.Span);
-        var properties = JsonSerializer.Serialize(message.Received.Properties, Relaxed);
-        string[] cells =
-        [
-            message.Id,
-            message.Received.OffsetMessageId,
-            record.Topic,
-            message.OriginalTopic,
-            Number(record.QueueId),
-            Number(record.QueueOffset),
-            MessageJson.Time(message.Received.BornAt),
-            MessageJson.Time(message.Received.StoredAt),
-            record.BornHost.ToString(),
-            record.StoreHost.ToString(),
-            Number(record.ReconsumeTimes),
-            message.Received.Tag ?? "",
-            string.Join(' ', message.Received.Keys),
-            properties,
-            Number(message.Body.Length),
-            encoding,
-            body,
-            Number(record.Flag),
-            message.IsCompressed ? "true" : "false",
-            message.Problem ?? "",
-        ];
-        Put(to, string.Join(',', cells.Select(Cell)) + "\r\n");
+        var message = new CsvMessage(record);
+        Put(to, string.Join(',', Columns.Select(column => Cell(column.Of(message)))) + "\r\n");
     }
 
     private static void PutJson(PipeWriter to, MessageRecord record, bool isFirst)
@@ -124,4 +99,11 @@ public static class MessageExport
     private static void Put(PipeWriter to, string text) => Encoding.UTF8.GetBytes(text.AsSpan(), to);
 
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
+
+    private sealed class CsvMessage : StoredMessage
+    {
+        public CsvMessage(MessageRecord record) : base(record) => Encoded = BodyOf(Body.Span);
+
+        public (string Encoding, string Text) Encoded { get; }
+    }
 }

@@ -31,18 +31,8 @@ public sealed class MetricsText
         _text.Append(_metric);
         for (var i = 0; i < labels.Length; i++)
         {
-            _text.Append(i == 0 ? '{' : ',').Append(labels[i].Name).Append("=\"");
-            foreach (var c in labels[i].Value)
-            {
-                _ = c switch
-                {
-                    '\\' => _text.Append(@"\\"),
-                    '"' => _text.Append("\\\""),
-                    '\n' => _text.Append("\\n"),
-                    _ => _text.Append(c),
-                };
-            }
-            _text.Append('"');
+            var escaped = labels[i].Value.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", "\\n");
+            _text.Append(i == 0 ? '{' : ',').Append(labels[i].Name).Append("=\"").Append(escaped).Append('"');
         }
 
         if (labels.Length > 0) _text.Append('}');

@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 
@@ -28,15 +27,8 @@ internal sealed record ProgressTable(IReadOnlyDictionary<string, ConsumeStats> G
         if (uneven.Count == 0) return new(groups, new HashSet<string>());
 
         // A topic without write queues has no row, so only the stored offsets tell which groups read it.
-        OffsetTable offsets;
-        try
-        {
-            offsets = await new BrokerReader(call, address).Offsets.ConfigureAwait(false);
-        }
-        catch (RocketMQResponseException)
-        {
-            return new(groups, groups.Keys.ToHashSet());
-        }
+        var offsets = await new BrokerReader(call, address).Offsets.UnlessRefusedAsync().ConfigureAwait(false);
+        if (offsets is null) return new(groups, groups.Keys.ToHashSet());
 
         var shortened = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (topic, group) in offsets.Rows.Keys)

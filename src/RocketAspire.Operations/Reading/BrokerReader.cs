@@ -203,7 +203,6 @@ internal class BrokerReader(OperationContext call, string address)
     {
         var request = RemotingCommand.CreateRequest(RequestCode.GetAllConsumerOffset);
         var answer = await call.Connection.AskAsync(address, request, call.Token, Timeout).ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
-        return new(ResponseBody.Read(address, request.Code, answer, ConsumerOffsets.Decode));
+        return new(ResponseBody.Read(address, request.Code, answer.Demand(address, request.Code), ConsumerOffsets.Decode));
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Operations.Reading;
 
@@ -21,19 +22,12 @@ internal sealed class RetryCache(int mostPages = 512)
     {
         if (range.Count == 0) return new([], reachedLimit: false);
         var queue = _queues.GetOrAdd((broker.Address, range.Topic, range.Id), static _ => new());
-        await queue.Gate.WaitAsync(broker.Call.Token).ConfigureAwait(false);
-        try
-        {
-            await ForgetOtherLogAsync(broker, range, queue).ConfigureAwait(false);
-            var parts = PartsOf(range);
-            var missing = parts.FindAll(part => !queue.Has(part));
-            await broker.Call.ChangeEachAsync(missing.Take(mostPages), part => FillAsync(broker, part, queue)).ConfigureAwait(false);
-            return new([.. parts.SelectMany(queue.RecordsOf)], reachedLimit: missing.Count > mostPages);
-        }
-        finally
-        {
-            queue.Gate.Release();
-        }
+        using var turn = await SemaphoreTurn.TakeAsync(queue.Gate, broker.Call.Token).ConfigureAwait(false);
+        await ForgetOtherLogAsync(broker, range, queue).ConfigureAwait(false);
+        var parts = PartsOf(range);
+        var missing = parts.FindAll(part => !queue.Has(part));
+        await broker.Call.ChangeEachAsync(missing.Take(mostPages), part => FillAsync(broker, part, queue)).ConfigureAwait(false);
+        return new([.. parts.SelectMany(queue.RecordsOf)], reachedLimit: missing.Count > mostPages);
     }
 
     /// <summary>Splits a range into its part of each page, the newest first.</summary>

@@ -8,22 +8,16 @@ namespace RocketAspire.Operations.Replicas;
 /// Makes a broker of Apache put off the retries of popped messages, which it would drop while it refuses writes. With a negative time
 /// limit, its scan for due retries ends before the first one, and later continues there.
 /// </summary>
-internal sealed class RetryPause : TemporarySetting
+internal sealed class RetryPause(string address, long original, Func<string, string?> setting)
+    : TemporarySetting(address, Key, original, -original)
 {
     public const string Key = "reviveScanTime";
 
     /// <summary>A scan that has begun before the pause waits 4 s for further records, and then writes its retries.</summary>
     public static readonly TimeSpan ForRunningScan = TimeSpan.FromSeconds(6);
 
-    private readonly int _replicasNeeded;
-    private readonly bool _isDLedger;
-
-    private RetryPause(string address, long original, Func<string, string?> setting)
-        : base(address, Key, original, -original)
-    {
-        _replicasNeeded = SendFence.ReplicasNeeded(setting);
-        _isDLedger = setting(BrokerConf.EnableDLegerCommitLog.Name) == "true";
-    }
+    private readonly int _replicasNeeded = SendFence.ReplicasNeeded(setting);
+    private readonly bool _isDLedger = setting(BrokerConf.EnableDLegerCommitLog.Name) == "true";
 
     public override string Effect => "retries no popped message while it leads";
 

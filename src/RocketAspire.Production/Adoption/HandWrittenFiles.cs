@@ -6,14 +6,11 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Production.Adoption;
 
-internal sealed class HandWrittenFiles
+internal sealed class HandWrittenFiles(string folder, ApacheRelease? release)
 {
     private const string OrAsk = "or adopt the running cluster with --name-servers";
 
-    private readonly string _folder;
-    private readonly FoundNodes _found;
-
-    private HandWrittenFiles(string folder, ApacheRelease? release) => (_folder, _found) = (folder, new() { Release = release });
+    private readonly FoundNodes _found = new() { Release = release };
 
     /// <param name="release">The release that the cluster runs; null when the user doesn't name it.</param>
     public static FoundNodes Read(string folder, string? release) =>
@@ -21,9 +18,9 @@ internal sealed class HandWrittenFiles
 
     private FoundNodes ReadAll()
     {
-        if (!Directory.Exists(_folder)) throw new RocketMQSettingException($"{_folder}: there is no such folder");
-        var files = FolderFiles.Below(_folder).Select(ReadFile).OfType<LintFile>().ToLookup(static file => file.Kind);
-        if (!files.Contains(LintFileKind.Broker)) _found.Refuse(_folder, "has no broker's file that ends in .properties or .conf");
+        if (!Directory.Exists(folder)) throw new RocketMQSettingException($"{folder}: there is no such folder");
+        var files = FolderFiles.Below(folder).Select(ReadFile).OfType<LintFile>().ToLookup(static file => file.Kind);
+        if (!files.Contains(LintFileKind.Broker)) _found.Refuse(folder, "has no broker's file that ends in .properties or .conf");
         foreach (var file in files[LintFileKind.Broker]) AddBroker(file);
         foreach (var file in files[LintFileKind.Controller].Concat(files[LintFileKind.BrokerPart]))
             _found.Remarks.Add($"{file.Name}: describes no broker or name server, and is left out");
@@ -32,7 +29,7 @@ internal sealed class HandWrittenFiles
     }
 
     private string? FolderHost(LintFile file) =>
-        Path.GetFullPath(file.Name, _folder).Split('/', '\\').LastOrDefault(HostAddresses.IsAddress);
+        Path.GetFullPath(file.Name, folder).Split('/', '\\').LastOrDefault(HostAddresses.IsAddress);
 
     private string? HostOf(LintFile file)
     {
@@ -75,7 +72,7 @@ internal sealed class HandWrittenFiles
     /// <summary>Reads a file as its author meant it, and refuses each value that Apache reads differently.</summary>
     private LintFile? ReadFile(string path)
     {
-        var name = Path.GetRelativePath(_folder, path).Replace('\\', '/');
+        var name = Path.GetRelativePath(folder, path).Replace('\\', '/');
         if (name.Split('/').Any(static part => part.StartsWith('.'))) return null;
         if (Path.GetFileName(name) is AccountFiles.RulesName or "rmq-proxy.json")
         {

@@ -33,6 +33,20 @@ internal static partial class FailureText
         _ => null,
     };
 
+    /// <returns>Null when the step succeeds; otherwise the line for the user.</returns>
+    public static async Task<string?> WhyFailedAsync(Task step)
+    {
+        try
+        {
+            await step;
+            return null;
+        }
+        catch (Exception e) when (Of(e) is { } failure)
+        {
+            return failure.Message;
+        }
+    }
+
     private static ToolException Of(OperationException refused)
     {
         var (code, advice) = refused.Refusal switch

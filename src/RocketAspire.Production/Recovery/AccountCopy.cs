@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Operations;
 using RocketAspire.Production.Running;
@@ -9,8 +8,6 @@ namespace RocketAspire.Production.Recovery;
 /// <summary>Gives a running broker the accounts that only others of its group have. It changes and deletes none.</summary>
 internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, CancellationToken token)
 {
-    private readonly RocketMQAdmin _admin = cluster.Admin;
-
     /// <returns>For each missing account, a node that has it.</returns>
     public async Task<Dictionary<string, RunningNode>> MissingAsync()
     {
@@ -36,15 +33,15 @@ internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, Ca
         List<string> failures = [];
         foreach (var (name, source) in await MissingAsync())
         {
-            var user = await _admin.Users.GetAsync(source.Address, name, token);
-            var policies = await _admin.Users.GetPoliciesAsync(source.Address, name, token);
+            var user = await cluster.Admin.Users.GetAsync(source.Address, name, token);
+            var policies = await cluster.Admin.Users.GetPoliciesAsync(source.Address, name, token);
             if (user is null || BrokerUser.SecretOf(user) is null)
             {
                 failures.Add($"{source.Name} doesn't tell the secret of {name}; --set-aside {target.Name} copies its files instead");
                 continue;
             }
 
-            var isNew = await _admin.Users.GetAsync(target.Address, name, token) is null;
+            var isNew = await cluster.Admin.Users.GetAsync(target.Address, name, token) is null;
             if (isNew) await ChangeAsync(RequestCode.AuthCreateUser, new() { { "username", name } }, user.Encode());
             if (policies is { Policies.Count: > 0 })
             {
@@ -68,10 +65,6 @@ internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, Ca
             .ToDictionary(static user => user.Info.Username!, static user => user.Custom.Count + user.Default.Count > 0);
     }
 
-    private async Task ChangeAsync(int code, ExtFields fields, byte[] body)
-    {
-        var request = RemotingCommand.CreateRequest(code, fields, body);
-        var answer = await cluster.Connection.AskAsync(target.Address, request, token);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(target.Address, code, answer.Code, answer.Remark);
-    }
+    private Task ChangeAsync(int code, ExtFields fields, byte[] body) =>
+        cluster.Admin.Calls.DemandAsync(target.Address, code, fields, token, body);
 }

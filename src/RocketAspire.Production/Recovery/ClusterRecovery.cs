@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Clusters.Waits;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Restarting;
@@ -17,32 +16,18 @@ namespace RocketAspire.Production.Recovery;
 /// A second run deletes only what a recovery has copied. It doesn't resume a copy, because files that weren't flushed may have holes after
 /// a power failure.
 /// </remarks>
-internal sealed class ClusterRecovery
+internal sealed class ClusterRecovery(
+    Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, CancellationToken token)
 {
     /// <summary>Apache's clients send a heartbeat this often, and a master knows them only from then on.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
 
-    private readonly ClusterWatch _watch;
-    private readonly RestartSettings _settings;
-    private readonly RoutePolls _polls;
-    private readonly ClientRoutes _routes;
-    private readonly BrokerStop _stop;
-    private readonly Survivors _survivors;
+    private readonly ClusterWatch _watch = new(deployment, options, new(settings.Limit, options.Time, say), say, token);
+    private readonly RestartSteps _steps = new(deployment, options, settings, say);
 
-    public ClusterRecovery(
-        Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, CancellationToken token)
-    {
-        var wait = new LimitedWait(settings.Limit, options.Time, say);
-        _watch = new(deployment, options, wait, say, token);
-        _settings = settings;
-        Outcome = new(deployment.Record);
-        _polls = new(settings.RoutePoll, options.Time);
-        _routes = new(_polls, settings.ClosesTopics, wait, options.Time, say);
-        _stop = new(deployment, _polls, wait, say);
-        _survivors = new(_watch, _stop);
-    }
+    public RecoveryOutcome Outcome { get; } = new(deployment.Record);
 
-    public RecoveryOutcome Outcome { get; }
+    private Survivors Survivors => new(_watch, _steps.Stop);
 
     public async Task RunAsync(RecoveryPlan plan)
     {
@@ -52,8 +37,7 @@ internal sealed class ClusterRecovery
         }
         finally
         {
-            await new RestartCleanup(_watch.Deployment, _watch.Options, _routes, _stop, _watch.Wait, _watch.Say)
-                .RunAsync(restarting: null, _watch.Token.IsCancellationRequested);
+            await _steps.CleanUpAsync(restarting: null, token.IsCancellationRequested);
         }
 
         await RenewOthersAsync(plan);
@@ -64,11 +48,11 @@ internal sealed class ClusterRecovery
     {
         Outcome.NoteNewAddresses(plan.Targets);
         await new NameServerRecovery(_watch).RunAsync([.. plan.Targets.Where(static node => node.IsNameServer)]);
-        await _survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target));
+        await Survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target));
 
         foreach (var node in plan.Starts)
         {
-            await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release");
+            await NodeStore.Of(deployment, node, isRunning: false, token).RunAsync("release");
             await _watch.StartAsync(node);
         }
 
@@ -83,12 +67,12 @@ internal sealed class ClusterRecovery
         // Masters come first: they end the outage, and are then the sources of their slaves.
         var ofMasters = plan.Rebuilds.ToLookup(static one => one.Target.Broker!.IsMaster);
         foreach (var rebuild in ofMasters[true])
-            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
+            await new NodeRebuild(rebuild, _watch, Survivors, Outcome).RunAsync();
         await MoveConsumersBackAsync();
         foreach (var rebuild in ofMasters[false])
         {
             await PrepareClientsAsync(rebuild.Target);
-            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
+            await new NodeRebuild(rebuild, _watch, Survivors, Outcome).RunAsync();
         }
 
         // An interrupted run may have started a node without these steps.
@@ -98,14 +82,14 @@ internal sealed class ClusterRecovery
     private async Task MoveConsumersBackAsync()
     {
         if (Outcome.Unmoved.Count == 0) return;
-        var pause = _polls.Wait + Heartbeat;
-        _watch.Say($"waiting {pause.TotalSeconds:0} s, until the consumers that are beyond a queue's end have found their master");
-        await Task.Delay(pause, _watch.Options.Time, _watch.Token);
+        var pause = _steps.Polls.Wait + Heartbeat;
+        say($"waiting {pause.TotalSeconds:0} s, until the consumers that are beyond a queue's end have found their master");
+        await Task.Delay(pause, options.Time, token);
         foreach (var (master, ahead) in Outcome.Unmoved.ToList())
         {
             await _watch.UntilAsync(master.Name, async cluster =>
             {
-                await ahead.MoveBackAsync(cluster.Admin, cluster[master].Address, _watch.Say, _watch.Token);
+                await ahead.MoveBackAsync(cluster.Admin, cluster[master].Address, say, token);
                 return null;
             });
             Outcome.Unmoved.Remove(master);
@@ -119,46 +103,45 @@ internal sealed class ClusterRecovery
         await _watch.UntilAsync(node.Name, async cluster =>
         {
             if (cluster[node].Failure is not null) return null;
-            var routes = await _routes.PrepareAsync(cluster, cluster[node], _watch.Token);
+            var routes = await _steps.Routes.PrepareAsync(cluster, cluster[node], token);
             remaining = routes.Remaining;
             return routes.WhyNot;
         });
-        if (remaining > TimeSpan.Zero) await _routes.AwaitPollsAsync(node.Name, remaining, _watch.Token);
-        _routes.NoteRestart(node);
+        if (remaining > TimeSpan.Zero) await _steps.Routes.AwaitPollsAsync(node.Name, remaining, token);
+        _steps.Routes.NoteRestart(node);
     }
 
     private async Task CompleteAsync(RecordedNode node)
     {
-        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, _watch.Token);
-        if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node);
+        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, token);
+        if (node.Broker!.IsDLedger) await Survivors.PrepareElectedAsync(node);
         await _watch.AwaitSyncAsync(node);
         var hasRestarted = await new QueueRepair(_watch, node).RunAsync();
         if (hasRestarted) await _watch.AwaitSyncAsync(node);
         if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync();
         await using var cluster = await _watch.LookAsync();
-        Outcome.Failures.AddRange(await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say));
+        Outcome.Failures.AddRange(await new AccountCopy(cluster, cluster[node], token).RunAsync(say));
         var asReplica = cluster.ReplicasOf(node.Group!)?.Copies.Where(copy => copy.Name == node.Name) ?? [];
-        await new TimerCatchUp(cluster.Connection, _watch.Wait, _watch.Token).AwaitAsync(asReplica);
-        _watch.Say($"{node.Name} runs, and has caught up");
+        await new TimerCatchUp(cluster.Connection, _watch.Wait, token).AwaitAsync(asReplica);
+        say($"{node.Name} runs, and has caught up");
     }
 
     /// <summary>A rolling restart would also start each other silent node, which may have lost its disk too.</summary>
     private async Task RenewOthersAsync(RecoveryPlan plan)
     {
-        var deployment = _watch.Deployment;
         await using var cluster = await _watch.LookAsync();
         var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node).ToList();
         if (silent.Count == 0)
         {
-            var restart = new RollingRestart(deployment, _watch.Options, _settings, _watch.Say) { Before = [.. plan.Before] };
-            await restart.RunAsync(_watch.Token);
+            var restart = new RollingRestart(deployment, options, settings, say) { Before = [.. plan.Before] };
+            await restart.RunAsync(token);
             await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync);
             Outcome.Failures.AddRange(restart.Unrepaired);
             return;
         }
 
         foreach (var proxy in deployment.Record.Proxies.Where(proxy => plan.Targets.Any(node => node.Host == proxy.Split(':')[0])))
-            await deployment.RenewProxyAsync(proxy, always: false, _watch.Token);
+            await deployment.RenewProxyAsync(proxy, always: false, token);
         Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
         if (cluster.Groups.Any(RetryRepair.Concerns))
             Outcome.Note("run rocketmq restart if they have their stores, and otherwise recover; both repeat the dropped retries of pops");
@@ -170,7 +153,7 @@ internal sealed class ClusterRecovery
         foreach (var group in cluster.Groups)
         {
             if (cluster.LeaderOf(group.Key) is not { } leader) return $"{group.Key} has no master";
-            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token);
+            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, token);
             if (why is not null) return why;
         }
 

@@ -9,12 +9,9 @@ namespace RocketAspire.Production.Recovery;
 /// <summary>Decides for one group which of the named nodes need a new store, and which survivor has it.</summary>
 internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, RunningNode> group, CancellationToken token)
 {
-    /// <summary>The master of a group with fixed roles counts also while no name server lists it.</summary>
-    private readonly RunningNode? _leader =
+    /// <summary>Null when the group has no running master. With fixed roles, it counts also while no name server lists it.</summary>
+    public RunningNode? Leader { get; } =
         group.FirstOrDefault(static one => one is { Failure: null, Node.Broker.IsMaster: true }) ?? cluster.LeaderOf(group.Key);
-
-    /// <summary>Null when the group has no running master.</summary>
-    public RunningNode? Leader => _leader;
 
     /// <returns>The named nodes that don't answer or are no full copy, each with the reason.</returns>
     public async Task<List<(RunningNode Node, string Why)>> DamagedAsync(RecoveryTargets targets)
@@ -24,7 +21,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         {
             var mayDiffer = targets.MayDiffer.Contains(node.Name);
             var why = node.Failure is null ? await WhyDamagedAsync(node, targets) : "it doesn't answer";
-            if (why is null && node != _leader && mayDiffer) why = "--set-aside names it";
+            if (why is null && node != Leader && mayDiffer) why = "--set-aside names it";
             if (why is not null) damaged.Add((node, why));
         }
 
@@ -35,7 +32,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
     public async Task<RunningNode> SourceForAsync(IReadOnlyList<RunningNode> damaged)
     {
         var survivors = group.Except(damaged).ToList();
-        if (_leader is not null && survivors.Contains(_leader)) return _leader;
+        if (Leader is not null && survivors.Contains(Leader)) return Leader;
         if (survivors.Count == 0)
         {
             throw new ToolException(ToolExit.Failed, $"{group.Key} has no survivor to copy from; start each of its nodes that still has "
@@ -48,10 +45,10 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
                 + "start that node alone if it still has its store, or else name it too");
         }
 
-        if (_leader?.Node.Broker!.HasElectedMaster == true)
+        if (Leader?.Node.Broker!.HasElectedMaster == true)
         {
             throw new ToolException(ToolExit.Failed,
-                $"{_leader.Name} leads {group.Key}; first move the lead with {_leader.Advice.Restart}");
+                $"{Leader.Name} leads {group.Key}; first move the lead with {Leader.Advice.Restart}");
         }
 
         // A slave with a longer log than its new master's would never follow it.
@@ -84,12 +81,12 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
 
     private async Task<string?> WhyDamagedAsync(RunningNode node, RecoveryTargets targets)
     {
-        var isSlaveWithoutMaster = _leader is null && !node.Node.Broker!.HasElectedMaster;
+        var isSlaveWithoutMaster = Leader is null && !node.Node.Broker!.HasElectedMaster;
         if (isSlaveWithoutMaster) return await WhyPartialAsync(node, targets);
-        if (_leader is null) return null;
-        var others = group.Where(one => one.Failure is null && one != _leader);
-        List<ReplicaNode> copies = [.. others.Where(one => node == _leader || one == node).Select(static one => one.Replica)];
-        var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);
+        if (Leader is null) return null;
+        var others = group.Where(one => one.Failure is null && one != Leader);
+        List<ReplicaNode> copies = [.. others.Where(one => node == Leader || one == node).Select(static one => one.Replica)];
+        var replicas = new ReplicaGroup(Leader.Replica, copies, IsComplete: false);
         var connection = cluster.Connection;
         var faults = await new FullCopyCheck(connection, token).RunAsync(replicas);
         // With fixed roles, a node builds such queues again and keeps its store.
@@ -98,8 +95,8 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         if (ofNode is not null) return ofNode.Finding.Message;
         if (node.Node.Broker.HasElectedMaster) return null;
 
-        var latest = await new BrokerQueries(connection, token).RuntimeAsync(_leader.Address);
-        if (copies.Find(copy => copy.LogEnd > latest.LogEnd) is { } longer) return $"{longer.Name} has a longer log than {_leader.Name}";
+        var latest = await new BrokerQueries(connection, token).RuntimeAsync(Leader.Address);
+        if (copies.Find(copy => copy.LogEnd > latest.LogEnd) is { } longer) return $"{longer.Name} has a longer log than {Leader.Name}";
         if (faults.Find(static fault => fault.Cause == FaultCause.DifferentLogs) is { } difference)
         {
             // Only the slave's queues may be damaged, and the master would get those.
@@ -108,7 +105,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
                 + $"it has started empty, recover its slave instead; {OwnMessages.HowToSave(node.Name)}");
         }
 
-        var cannotFollow = node != _leader && node.Runtime.LogEnd < latest.LogStart;
-        return cannotFollow ? $"its log ends before that of {_leader.Name} begins" : null;
+        var cannotFollow = node != Leader && node.Runtime.LogEnd < latest.LogStart;
+        return cannotFollow ? $"its log ends before that of {Leader.Name} begins" : null;
     }
 }

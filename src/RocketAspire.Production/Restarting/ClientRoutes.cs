@@ -10,6 +10,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Production.Restarting;
 
 /// <summary>Keeps a group in each client's routes that acknowledges messages, while a rolling restart pauses one after the other.</summary>
+/// <remarks>Closing and reopening can be repeated, so a node that misses a request only causes another look.</remarks>
 internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedWait wait, TimeProvider time, Action<string> say)
 {
     /// <summary>The groups whose masters have shown no closed topic since this run last closed one.</summary>
@@ -55,7 +56,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         string? why = null;
         foreach (var group in cluster.ReplicaGroups.Where(one => !_open.Contains(one.Name) && one.Name != except))
         {
-            var failure = await FailureOfAsync(ReopenAsync(cluster, group, token));
+            var failure = await FailureText.WhyFailedAsync(ReopenAsync(cluster, group, token));
             why ??= failure;
         }
 
@@ -84,26 +85,12 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
 
         var isClosed = ClosedGroup == group.Name && _isClosingComplete;
         string? failure = null;
-        if (closesTopics && !isClosed) failure = await FailureOfAsync(CloseAsync(cluster, group, token));
+        if (closesTopics && !isClosed) failure = await FailureText.WhyFailedAsync(CloseAsync(cluster, group, token));
         return (failure, polls.RemainingFor(group.Name));
     }
 
     private static bool IsWritableByItself(ReplicaNode master) =>
         (master.Node.Settings.Get(BrokerConf.BrokerPermission) & PermName.Write) != 0;
-
-    /// <summary>Both changes can be repeated, so a node that misses a request only causes another look.</summary>
-    private static async Task<string?> FailureOfAsync(Task change)
-    {
-        try
-        {
-            await change;
-            return null;
-        }
-        catch (Exception e) when (FailureText.Of(e) is { } failure)
-        {
-            return failure.Message;
-        }
-    }
 
     private static async Task<bool> IsKnownAsUnwritableAsync(OperationContext call, ReplicaGroup group)
     {

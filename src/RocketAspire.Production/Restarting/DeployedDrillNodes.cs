@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Drills;
-using RocketAspire.Clusters.Waits;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
 using RocketAspire.Production.Running;
@@ -12,29 +11,16 @@ namespace RocketAspire.Production.Restarting;
 /// A broker group of a published cluster, for a drill. The users' producers and consumers get the same care as in a rolling restart, but
 /// the leader keeps its role until it stops.
 /// </summary>
-internal sealed class DeployedDrillNodes : IDrillNodes
+internal sealed class DeployedDrillNodes(
+    Deployment deployment, RunningCluster cluster, string group, RestartSettings settings, Action<string> say) : IDrillNodes
 {
-    private readonly Deployment _deployment;
-    private readonly RunningCluster _cluster;
-    private readonly Action<string> _say;
-    private readonly LimitedWait _wait;
-    private readonly ClientRoutes _routes;
-    private readonly BrokerStop _stop;
-    private volatile IReadOnlyDictionary<string, string> _addresses;
+    private readonly RestartSteps _steps = new(deployment, cluster.Connection.Options, settings, say, isDrill: true);
+    private volatile IReadOnlyDictionary<string, string> _addresses =
+        cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
+
     private bool _mayHaveStopped;
 
-    public DeployedDrillNodes(Deployment deployment, RunningCluster cluster, string group, RestartSettings settings, Action<string> say)
-    {
-        (_deployment, _cluster, Group, _say) = (deployment, cluster, group, say);
-        var time = cluster.Connection.Options.Time;
-        var polls = new RoutePolls(settings.RoutePoll, time);
-        _wait = new(settings.Limit, time, say);
-        _routes = new(polls, settings.ClosesTopics, _wait, time, say);
-        _stop = new(deployment, polls, _wait, say) { IsDrill = true };
-        _addresses = cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
-    }
-
-    public string Group { get; }
+    public string Group => group;
 
     public IReadOnlyDictionary<string, string> Addresses => _addresses;
 
@@ -46,28 +32,28 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         {
             var replicas = await LookAgainAsync(node, token);
             if (await WhyNoElectionAsync(replicas, token) is { } gap) throw DrillException.Keeps(node, gap);
-            var (why, remaining) = await _routes.PrepareAsync(_cluster, _cluster[node], token);
+            var (why, remaining) = await _steps.Routes.PrepareAsync(cluster, cluster[node], token);
             if (why is not null) throw DrillException.Keeps(node, why);
             if (remaining == TimeSpan.Zero) return;
-            await _routes.AwaitPollsAsync(node, remaining, token);
+            await _steps.Routes.AwaitPollsAsync(node, remaining, token);
         }
     }
 
     public async Task StopAsync(string node, CancellationToken token)
     {
         await LookAgainAsync(node, token);
-        var why = await _stop.PrepareAsync(_cluster, _cluster[node], token);
+        var why = await _steps.Stop.PrepareAsync(cluster, cluster[node], token);
         if (why is not null) throw DrillException.Keeps(node, why);
 
         _mayHaveStopped = true;
         try
         {
-            await _deployment.StopAsync(Find(node), token);
+            await deployment.StopAsync(Find(node), token);
         }
         catch (Exception) when (token.IsCancellationRequested)
         {
             // Ctrl+C has ended the program too. A node that is still ending would count as running, and nothing would start it.
-            await _deployment.StopAsync(Find(node), CancellationToken.None);
+            await deployment.StopAsync(Find(node), CancellationToken.None);
         }
     }
 
@@ -75,20 +61,20 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     public async Task StartAsync(string node, CancellationToken token)
     {
         if (!_mayHaveStopped) return;
-        if (await _wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token) is { } why)
+        if (await _steps.Wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token) is { } why)
             throw new DrillException($"{node} may be stopped, so run rocketmq restart: {why}");
     }
 
-    public Task ReconnectAsync() => _cluster.LookAgainAsync(_deployment, CancellationToken.None);
+    public Task ReconnectAsync() => cluster.LookAgainAsync(deployment, CancellationToken.None);
 
     public async Task<string?> WhyNotRestoredAsync(CancellationToken token)
     {
         try
         {
-            await _wait.UntilAsync(WhyNotAsync, Group, token);
-            await _stop.AwaitConsumersAsync(token);
-            var ofRetries = await new RetryRepair(_deployment, _cluster, before: [], _say, token).RunAsync();
-            return ofRetries.Concat(_stop.Unrepaired).Concat(_routes.Unrepaired).FirstOrDefault();
+            await _steps.Wait.UntilAsync(WhyNotAsync, Group, token);
+            await _steps.Stop.AwaitConsumersAsync(token);
+            var ofRetries = await new RetryRepair(deployment, cluster, before: [], say, token).RunAsync();
+            return ofRetries.Concat(_steps.Unrepaired).FirstOrDefault();
         }
         catch (ToolException e)
         {
@@ -97,35 +83,34 @@ internal sealed class DeployedDrillNodes : IDrillNodes
 
         async Task<string?> WhyNotAsync()
         {
-            await _cluster.LookAgainAsync(_deployment, token);
-            if (_cluster.ReplicasOf(Group) is null) return "the name servers don't agree on its master";
-            await _stop.CheckStartAsync(_cluster, token);
-            return await _stop.WhyNotKeptAsync(_cluster, token)
-                ?? await _routes.WhyNotReopenedAsync(_cluster, except: null, token);
+            await cluster.LookAgainAsync(deployment, token);
+            if (cluster.ReplicasOf(Group) is null) return "the name servers don't agree on its master";
+            await _steps.Stop.CheckStartAsync(cluster, token);
+            return await _steps.Stop.WhyNotKeptAsync(cluster, token)
+                ?? await _steps.Routes.WhyNotReopenedAsync(cluster, except: null, token);
         }
     }
 
-    public Task CleanUpAsync(bool isInterrupted) =>
-        new RestartCleanup(_deployment, _cluster.Connection.Options, _routes, _stop, _wait, _say).RunAsync(null, isInterrupted);
+    public Task CleanUpAsync(bool isInterrupted) => _steps.CleanUpAsync(restarting: null, isInterrupted);
 
     /// <summary>A node that doesn't answer hasn't told with which address it registers.</summary>
     private static string AddressOf(RunningNode node) => node.Failure is null ? node.Registered : node.Address;
 
-    private RecordedNode Find(string node) => _deployment.Record.Find(node)!;
+    private RecordedNode Find(string node) => deployment.Record.Find(node)!;
 
     /// <exception cref="DrillException">The node no longer leads, or the rest of the cluster can't do without it.</exception>
     private async Task<ReplicaGroup> LookAgainAsync(string node, CancellationToken token)
     {
-        await _cluster.LookAgainAsync(_deployment, token);
-        if (_cluster.ReplicasOf(Group) is not { } replicas || replicas.Leader.Name != node)
+        await cluster.LookAgainAsync(deployment, token);
+        if (cluster.ReplicasOf(Group) is not { } replicas || replicas.Leader.Name != node)
             throw DrillException.Keeps(node, $"the name servers no longer agree that it leads {Group}");
 
-        var others = _cluster.Groups.Select(static one => one.Key).Where(name => name != Group).ToList();
-        if (others.Count > 0 && others.TrueForAll(name => _cluster.ReplicasOf(name) is null))
+        var others = cluster.Groups.Select(static one => one.Key).Where(name => name != Group).ToList();
+        if (others.Count > 0 && others.TrueForAll(name => cluster.ReplicasOf(name) is null))
             throw DrillException.Keeps(node, $"no other group has a master. Repair {string.Join(" or ", others)} first");
 
         if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
-        var controller = await new RunningControllers(_deployment, _cluster, token).LeaderAsync();
+        var controller = await new RunningControllers(deployment, cluster, token).LeaderAsync();
         return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
     }
 
@@ -133,21 +118,21 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     private async Task<string?> WhyNoElectionAsync(ReplicaGroup replicas, CancellationToken token)
     {
         if (!replicas.Leader.Node.HasElectedMaster) return null;
-        var faults = await new LogCheck(_cluster.Connection, token).RunAsync(replicas);
+        var faults = await new LogCheck(cluster.Connection, token).RunAsync(replicas);
         if (faults.FirstOrDefault() is { } fault) return fault.Finding.Message;
-        return await TableCopies.AwaitAsync(_cluster, replicas, _wait, token);
+        return await TableCopies.AwaitAsync(cluster, replicas, _steps.Wait, token);
     }
 
     private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)
     {
-        await _cluster.LookAgainAsync(_deployment, token);
-        var seen = _cluster[node];
+        await cluster.LookAgainAsync(deployment, token);
+        var seen = cluster[node];
         if (seen.Failure is null)
         {
             _addresses = new Dictionary<string, string>(_addresses) { [node] = seen.Registered };
             return null;
         }
 
-        return await ToolException.WhyFailedAsync(() => _deployment.StartAsync(seen.Node, token)) ?? seen.Failure.Message;
+        return await ToolException.WhyFailedAsync(() => deployment.StartAsync(seen.Node, token)) ?? seen.Failure.Message;
     }
 }

@@ -4,6 +4,7 @@ using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Targets;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Production.Restarting;
 
@@ -112,20 +113,13 @@ internal sealed class OffsetReturn : IAsyncDisposable
 
     private async Task WriteAsync()
     {
-        await _writing.WaitAsync();
-        try
+        using var turn = await SemaphoreTurn.TakeAsync(_writing);
+        var hasAnswered = await TryAsync(Master, async address =>
         {
-            var hasAnswered = await TryAsync(Master, async address =>
-            {
-                _progress.NoteMaster(await OffsetsAsync(address));
-                await FewAtATime.SelectAsync(_progress.Due, offset => CopyAsync(address, offset), default);
-            });
-            if (!hasAnswered) _progress.NoteMaster(null);
-        }
-        finally
-        {
-            _writing.Release();
-        }
+            _progress.NoteMaster(await OffsetsAsync(address));
+            await FewAtATime.SelectAsync(_progress.Due, offset => CopyAsync(address, offset), default);
+        });
+        if (!hasAnswered) _progress.NoteMaster(null);
     }
 
     /// <returns>Whether the master has the offset now.</returns>

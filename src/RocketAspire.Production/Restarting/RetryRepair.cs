@@ -39,15 +39,10 @@ internal sealed class RetryRepair(
         List<string> problems = [];
         foreach (var group in cluster.Groups.Where(Concerns))
         {
-            try
-            {
-                await RepairAsync(group);
-            }
-            catch (Exception e) when (FailureText.Of(e) is { } failure)
-            {
-                problems.Add($"{group.Key} may have dropped retries of popped messages, which are not back yet: {failure.Message}; "
-                    + $"run {deployment.Command("restart")}");
-            }
+            var why = await FailureText.WhyFailedAsync(RepairAsync(group));
+            if (why is null) continue;
+            problems.Add($"{group.Key} may have dropped retries of popped messages, which are not back yet: {why}; "
+                + $"run {deployment.Command("restart")}");
         }
 
         return problems;

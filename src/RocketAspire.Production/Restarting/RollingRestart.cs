@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Production.Failures;
 using RocketAspire.Production.Publishing.Records;
@@ -16,19 +15,14 @@ namespace RocketAspire.Production.Restarting;
 /// Restarts one node at a time, in the order of <see cref="NextNode"/>, and then the proxies. A node stops only while all others are in
 /// sync. The command stores nothing: each node tells with which publish it runs, and a closed topic has a mark.
 /// </summary>
-internal sealed class RollingRestart
+internal sealed class RollingRestart(Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say)
 {
     /// <summary>A node that starts or registers is out of step for a shorter time.</summary>
     private static readonly TimeSpan LongestSettling = TimeSpan.FromSeconds(45);
 
-    private readonly Deployment _deployment;
-    private readonly RocketMQClientOptions _options;
-    private readonly Action<string> _say;
-    private readonly LimitedWait _wait;
-    private readonly ClientRoutes _routes;
-    private readonly BrokerStop _stop;
-    private readonly UnwatchedOutages _outages;
-    private readonly StuckReplicas _stuck;
+    private readonly RestartSteps _steps = new(deployment, options, settings, say);
+    private readonly UnwatchedOutages _outages = new(say);
+    private readonly StuckReplicas _stuck = new(deployment, settings.Limit, options.Time);
     private readonly HashSet<string> _keptLeaders = [];
     private readonly List<RecordedNode> _started = [];
     private readonly List<RecordedNode> _restarted = [];
@@ -41,17 +35,6 @@ internal sealed class RollingRestart
 
     /// <summary>The node whose stop and start a program is running now.</summary>
     private RecordedNode? _restarting;
-
-    public RollingRestart(Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say)
-    {
-        (_deployment, _options, _say) = (deployment, options, say);
-        _wait = new(settings.Limit, options.Time, say);
-        var polls = new RoutePolls(settings.RoutePoll, options.Time);
-        _routes = new(polls, settings.ClosesTopics, _wait, options.Time, say);
-        _stop = new(deployment, polls, _wait, say);
-        _outages = new(say);
-        _stuck = new(deployment, settings.Limit, options.Time);
-    }
 
     /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
     public List<string> Named { get; } = [];
@@ -74,19 +57,18 @@ internal sealed class RollingRestart
         {
             await BeginAsync(token);
             await RestartNodesAsync(token);
-            await _stop.AwaitConsumersAsync(token);
+            await _steps.Stop.AwaitConsumersAsync(token);
         }
         catch (Exception e) when (e is OperationCanceledException || FailureText.Of(e) is not null)
         {
-            await new RestartCleanup(_deployment, _options, _routes, _stop, _wait, _say)
-                .RunAsync(_restarting, token.IsCancellationRequested);
+            await _steps.CleanUpAsync(_restarting, token.IsCancellationRequested);
             // A program that the same Ctrl+C has ended is no failure.
             token.ThrowIfCancellationRequested();
             throw;
         }
 
-        await _stop.FinishAsync(_wait);
-        Unrepaired.AddRange(_stop.Unrepaired.Concat(_routes.Unrepaired).Distinct());
+        await _steps.Stop.FinishAsync(_steps.Wait);
+        Unrepaired.AddRange(_steps.Unrepaired.Distinct());
         // A proxy may need the release or the secrets that a kept leader lacks.
         var areProxiesDue = _keptLeaders.Count == 0 && (!_takesOnlyNamed || Named.Contains(Deployment.ProxyName));
         if (areProxiesDue) await RenewProxiesAsync(token);
@@ -121,27 +103,27 @@ internal sealed class RollingRestart
     /// <summary>Reopens what a killed run has left, checks the deployment, and starts the silent nodes.</summary>
     private async Task BeginAsync(CancellationToken token)
     {
-        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        var cluster = await RunningCluster.LookAsync(deployment, options, token);
         await using (cluster)
         {
-            await _routes.WhyNotReopenedAsync(cluster, except: null, token);
-            await _deployment.PrepareAsync(token);
+            await _steps.Routes.WhyNotReopenedAsync(cluster, except: null, token);
+            await deployment.PrepareAsync(token);
             CheckNodes(cluster);
-            await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
-            await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
+            await FormerHosts.DemandGoneAsync(cluster, deployment.Record, token);
+            await EmptyMasters.DemandNoneAsync(deployment, cluster, say, token);
             await _outages.ReadSlavesAsync(cluster, token);
             Before.AddRange(cluster.Nodes);
 
             // The nodes of a new group need each other, so all start before any is awaited.
             foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
             {
-                _say($"{node.Name} doesn't answer, so it is started unless it runs");
-                await _deployment.StartAsync(node.Node, token);
+                say($"{node.Name} doesn't answer, so it is started unless it runs");
+                await deployment.StartAsync(node.Node, token);
                 _started.Add(node.Node);
             }
         }
 
-        _began = _options.Time.GetTimestamp();
+        _began = options.Time.GetTimestamp();
     }
 
     private async Task RestartNodesAsync(CancellationToken token)
@@ -157,7 +139,7 @@ internal sealed class RollingRestart
             }
             catch (KeptLeaderException e)
             {
-                _say(e.Message);
+                say(e.Message);
                 _keptLeaders.Add(e.Leader);
                 Unrepaired.Add($"{e.Message}; then run this command again");
             }
@@ -167,19 +149,19 @@ internal sealed class RollingRestart
     private async Task RestartAsync(RecordedNode node, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        _say($"restarting {node.Name}");
+        say($"restarting {node.Name}");
         _restarting = node;
         try
         {
-            await _deployment.RestartAsync(node, token);
+            await deployment.RestartAsync(node, token);
         }
-        catch (ToolException e) when (_routes.ClosedGroup is { } closed && closed == node.Group && HostsDeployment.IsStartedByHand(e))
+        catch (ToolException e) when (_steps.Routes.ClosedGroup is { } closed && closed == node.Group && HostsDeployment.IsStartedByHand(e))
         {
             // An exit would reopen the group, and the user would then stop the node while producers send to it.
             _restarting = null;
-            _say(e.Message);
-            _say($"{closed} stays closed; stop {node.Name} now, and this command starts it");
-            await _wait.UntilAsync(() => _deployment.WhyNotStartedAsync(node, token), node.Name, token);
+            say(e.Message);
+            say($"{closed} stays closed; stop {node.Name} now, and this command starts it");
+            await _steps.Wait.UntilAsync(() => deployment.WhyNotStartedAsync(node, token), node.Name, token);
         }
         catch (ToolException e) when (HostsDeployment.IsStartedByHand(e))
         {
@@ -189,23 +171,23 @@ internal sealed class RollingRestart
         }
 
         _restarting = null;
-        _routes.NoteRestart(node);
+        _steps.Routes.NoteRestart(node);
         _restarted.Add(node);
     }
 
     private async Task RepairRetriesAsync(CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
-        Unrepaired.AddRange(await new RetryRepair(_deployment, cluster, Before, _say, token).RunAsync());
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        Unrepaired.AddRange(await new RetryRepair(deployment, cluster, Before, say, token).RunAsync());
     }
 
     private async Task RenewProxiesAsync(CancellationToken token)
     {
-        foreach (var proxy in _deployment.Record.Proxies)
+        foreach (var proxy in deployment.Record.Proxies)
         {
-            await _deployment.RenewProxyAsync(proxy, _takesOnlyNamed, token);
-            await _wait.UntilAsync(() => _deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token);
-            _say($"the proxy at {proxy} answers, with the files of this publish");
+            await deployment.RenewProxyAsync(proxy, _takesOnlyNamed, token);
+            await _steps.Wait.UntilAsync(() => deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token);
+            say($"the proxy at {proxy} answers, with the files of this publish");
         }
     }
 
@@ -216,29 +198,28 @@ internal sealed class RollingRestart
         while (true)
         {
             var look = await AwaitSyncAsync(token);
-            if (look.State == LookState.Ready) return look.Next;
-            if (look.State == LookState.Stuck)
+            if (look.IsStuck)
             {
-                _say($"{look.Next!.Name} stays out of sync with its master, which only a restart ends");
+                say($"{look.Next!.Name} stays out of sync with its master, which only a restart ends");
                 await RestartAsync(look.Next, token);
+                continue;
             }
-            else
-            {
-                await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
-            }
+
+            if (look.ForClients == TimeSpan.Zero) return look.Next;
+            await _steps.Routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
         }
     }
 
-    /// <returns>The first look whose state is not <see cref="LookState.Blocked"/>.</returns>
+    /// <returns>The first look that isn't blocked.</returns>
     private async Task<Look> AwaitSyncAsync(CancellationToken token)
     {
         const string Subject = "the cluster";
-        var rounds = _wait.Begin(Subject);
+        var rounds = _steps.Wait.Begin(Subject);
         while (true)
         {
             var look = await LookAndPrepareAsync(token);
-            if (look.State != LookState.Blocked) return look;
-            if (rounds.HasExpired) throw _wait.Expired(Subject, look.WhyNot);
+            if (look.WhyNot is null) return look;
+            if (rounds.HasExpired) throw _steps.Wait.Expired(Subject, look.WhyNot);
             await rounds.PauseAsync(look.WhyNot, token);
         }
     }
@@ -246,16 +227,16 @@ internal sealed class RollingRestart
     /// <summary>Confirms the last restart, chooses the next node, and prepares its stop. A blocked look is repeated as a whole.</summary>
     private async Task<Look> LookAndPrepareAsync(CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
         CheckRestarted(cluster);
         _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
         foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
-            await _deployment.DemandNotRefusedAsync(silent.Node, token);
+            await deployment.DemandNotRefusedAsync(silent.Node, token);
         await _outages.ReportAsync(cluster, token);
-        await _stop.CheckStartAsync(cluster, token);
+        await _steps.Stop.CheckStartAsync(cluster, token);
 
         var faults = await FaultsAsync(cluster, token);
-        if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return Look.Stuck(stuck);
+        if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return new(stuck, IsStuck: true);
         var choice = NextNode.Choose(StateOf(cluster, faults));
         if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
 
@@ -276,14 +257,14 @@ internal sealed class RollingRestart
         if (restarted is { Failure: null, IsOutdated: true })
             throw new ToolException(ToolExit.Failed, $"{restarted.Name} has restarted, but not with the files of this publish");
         // The next nodes would probably lack the repair too.
-        if (restarted is not null && BrokerChecks.FailedRepairOf(restarted, _deployment) is { } failed)
+        if (restarted is not null && BrokerChecks.FailedRepairOf(restarted, deployment) is { } failed)
             throw new ToolException(ToolExit.Failed, LineOf(failed));
     }
 
     /// <returns>Null when the broker that has restarted last has its offsets, and its group acknowledges messages.</returns>
     private async Task<string?> WhyNotCaughtUpAsync(RunningCluster cluster, CancellationToken token)
     {
-        var notKept = await _stop.WhyNotKeptAsync(cluster, token);
+        var notKept = await _steps.Stop.WhyNotKeptAsync(cluster, token);
         if (notKept is not null) return notKept;
         var group = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
         return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
@@ -292,7 +273,7 @@ internal sealed class RollingRestart
     private void NoteCaughtUp()
     {
         if (_catchingUp is null) return;
-        _say($"{_catchingUp.Name} has caught up");
+        say($"{_catchingUp.Name} has caught up");
         Named.Remove(_catchingUp.Name);
         _catchingUp = null;
     }
@@ -300,15 +281,15 @@ internal sealed class RollingRestart
     /// <param name="next">Null when all nodes have restarted, so that only closed topics remain to be reopened.</param>
     private async Task<Look> PrepareStopAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
     {
-        var routes = await _routes.PrepareAsync(cluster, next, token);
+        var routes = await _steps.Routes.PrepareAsync(cluster, next, token);
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
         if (next is null) return await ConcludeAsync(cluster, token);
-        if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
+        if (routes.Remaining > TimeSpan.Zero) return new(next.Node, ForClients: routes.Remaining);
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
-        if (!isRunningBroker) return Look.Ready(next.Node);
-        var notPrepared = await _stop.PrepareAsync(cluster, next, token);
-        return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
+        if (!isRunningBroker) return new(next.Node);
+        var notPrepared = await _steps.Stop.PrepareAsync(cluster, next, token);
+        return notPrepared is null ? new(next.Node) : Look.Blocked(notPrepared);
     }
 
     /// <summary>These checks come last, because a slave may need its restart to connect, and a new one copies its log first.</summary>
@@ -319,10 +300,10 @@ internal sealed class RollingRestart
         var partial = await PartialCopies.OfAsync(cluster.ReplicaGroups, cluster.Connection, token);
         if (partial.WhyUnknown is not null) return Look.Blocked(partial.WhyUnknown);
         NoteUnrepaired(partial.Faults.Select(static fault => fault.Finding));
-        NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, _deployment)).OfType<DoctorFinding>());
-        NoteUnrepaired(await new NodeFileChecks(cluster, _deployment, token).RunAsync());
+        NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, deployment)).OfType<DoctorFinding>());
+        NoteUnrepaired(await new NodeFileChecks(cluster, deployment, token).RunAsync());
         await NoteMissingAccountsAsync(cluster, token);
-        return Look.Ready(null);
+        return new(Next: null);
     }
 
     /// <summary>A node that this run has started may be new, and gets its accounts from the set-up that follows.</summary>
@@ -333,7 +314,7 @@ internal sealed class RollingRestart
         foreach (var fault in ofGroups.SelectMany(static faults => faults))
         {
             var mayBeNew = _started.Exists(node => fault.Suspects.Contains(node.Name));
-            if (mayBeNew) _say(LineOf(fault.Finding));
+            if (mayBeNew) say(LineOf(fault.Finding));
             else NoteUnrepaired([fault.Finding]);
         }
 
@@ -365,49 +346,22 @@ internal sealed class RollingRestart
             Leads = leaders.Contains(one.Name),
             UsesControllers = one.Node.HasController || one.Node.Broker?.IsControlled == true,
         });
-        var settling = _wait.AtMost(LongestSettling).Limit;
+        var settling = _steps.Wait.AtMost(LongestSettling).Limit;
         return new([.. nodes], [.. faults.Select(static fault => fault.Suspects)])
         {
             CurrentGroup = _restarted.LastOrDefault()?.Group,
             LacksControllers = cluster.NameServers.Any(static one =>
                 one.Node.HasController && one.Settings.GetValueOrDefault(NameServerConf.EnableControllerInNamesrv.Name) != "true"),
-            AreFaultsOld = _restarted.Count == 0 && _options.Time.GetElapsedTime(_began) >= settling,
+            AreFaultsOld = _restarted.Count == 0 && options.Time.GetElapsedTime(_began) >= settling,
         };
     }
 
-    private enum LookState
+    /// <param name="Next">Null when the look is blocked, and when all nodes have restarted.</param>
+    /// <param name="ForClients">How long clients still need to learn the routes before the next node may stop.</param>
+    /// <param name="IsStuck">Whether the next node must restart before the cluster can get into sync.</param>
+    /// <param name="WhyNot">Why no node can stop yet; null unless the look is blocked.</param>
+    private sealed record Look(RecordedNode? Next, TimeSpan ForClients = default, bool IsStuck = false, string? WhyNot = null)
     {
-        /// <summary>No node can stop yet.</summary>
-        Blocked,
-
-        /// <summary>The cluster can spare the next node, but clients may still have former routes.</summary>
-        AwaitingClients,
-
-        /// <summary>The next node must restart before the cluster can get into sync.</summary>
-        Stuck,
-
-        /// <summary>The next node may stop, or none is left.</summary>
-        Ready,
-    }
-
-    private sealed record Look(LookState State)
-    {
-        /// <summary>Empty unless the look is blocked.</summary>
-        public string WhyNot { get; private init; } = "";
-
-        /// <summary>Null when the look is blocked, and when all nodes have restarted.</summary>
-        public RecordedNode? Next { get; private init; }
-
-        /// <summary>How long clients still need to learn the routes before <see cref="Next"/> may stop.</summary>
-        public TimeSpan ForClients { get; private init; }
-
-        public static Look Blocked(string why) => new(LookState.Blocked) { WhyNot = why };
-
-        public static Look AwaitingClients(RecordedNode next, TimeSpan remaining) =>
-            new(LookState.AwaitingClients) { Next = next, ForClients = remaining };
-
-        public static Look Stuck(RecordedNode replica) => new(LookState.Stuck) { Next = replica };
-
-        public static Look Ready(RecordedNode? next) => new(LookState.Ready) { Next = next };
+        public static Look Blocked(string why) => new(Next: null, WhyNot: why);
     }
 }

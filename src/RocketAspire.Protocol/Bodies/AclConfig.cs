@@ -32,10 +32,8 @@ public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IRead
     {
         var json = FastJsonWriter.StartBody();
         json.Property("globalWhiteAddrs", GlobalWhiteAddresses);
-        json.StartArray("plainAccessConfigs");
-        foreach (var account in Accounts)
+        json.Objects("plainAccessConfigs", Accounts, account =>
         {
-            json.StartObject();
             json.Property("accessKey", account.AccessKey);
             json.Property("admin", account.Admin);
             json.Property("defaultGroupPerm", account.DefaultGroupPerm);
@@ -43,30 +41,23 @@ public sealed record AclConfig(IReadOnlyList<string> GlobalWhiteAddresses, IRead
             json.Property("groupPerms", account.GroupPerms);
             json.Property("topicPerms", account.TopicPerms);
             json.Property("whiteRemoteAddress", account.WhiteRemoteAddress);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         return json.EndBody();
     }
 
     internal static AclConfig Decode(ReadOnlySpan<byte> body)
     {
         var root = FastJson.Parse(body);
-        var accounts = new List<AclAccountInfo>();
-        foreach (var item in root["plainAccessConfigs"].Items)
-        {
-            accounts.Add(new AclAccountInfo(item["accessKey"].AsString() ?? "")
-            {
-                WhiteRemoteAddress = item["whiteRemoteAddress"].AsString(),
-                Admin = item["admin"].AsBoolean(),
-                DefaultTopicPerm = item["defaultTopicPerm"].AsString(),
-                DefaultGroupPerm = item["defaultGroupPerm"].AsString(),
-                TopicPerms = item["topicPerms"].AsStrings(),
-                GroupPerms = item["groupPerms"].AsStrings(),
-            });
-        }
-
-        return new AclConfig(root["globalWhiteAddrs"].AsStrings(), accounts);
+        return new AclConfig(root["globalWhiteAddrs"].AsStrings(), root["plainAccessConfigs"].AsList(ReadAccount));
     }
+
+    private static AclAccountInfo ReadAccount(FastJsonElement item) => new(item["accessKey"].AsString() ?? "")
+    {
+        WhiteRemoteAddress = item["whiteRemoteAddress"].AsString(),
+        Admin = item["admin"].AsBoolean(),
+        DefaultTopicPerm = item["defaultTopicPerm"].AsString(),
+        DefaultGroupPerm = item["defaultGroupPerm"].AsString(),
+        TopicPerms = item["topicPerms"].AsStrings(),
+        GroupPerms = item["groupPerms"].AsStrings(),
+    };
 }

@@ -36,30 +36,21 @@ public sealed record AclInfo(string? Subject, IReadOnlyList<PolicyInfo> Policies
 
     void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
-        json.StartArray("policies");
-        foreach (var policy in Policies)
+        json.Objects("policies", Policies, policy =>
         {
-            json.StartObject();
-            json.StartArray("entries");
-            foreach (var entry in policy.Entries) Write(json, entry);
-            json.EndArray();
+            json.Objects("entries", policy.Entries, entry => Write(json, entry));
             json.Property("policyType", policy.PolicyType);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         json.Property("subject", Subject);
     }
 
     private static void Write(FastJsonWriter json, PolicyEntryInfo entry)
     {
-        json.StartObject();
         json.Property("actions", entry.Actions);
         json.Property("decision", entry.Decision);
         json.Property("resource", entry.Resource);
         // Left out as Apache does: its tool prints what is there.
         if (entry.SourceIps.Count > 0) json.Property("sourceIps", entry.SourceIps);
-        json.EndObject();
     }
 
     internal static AclInfo Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));

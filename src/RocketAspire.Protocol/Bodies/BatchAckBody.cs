@@ -31,10 +31,8 @@ internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> A
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartArray("acks");
-        foreach (var ack in Acks)
+        json.Objects("acks", Acks, ack =>
         {
-            json.StartObject();
             json.Property("b", Convert.ToBase64String(ToBits(ack)));
             json.Property("c", ack.Group);
             json.Property("it", ack.InvisibleTime);
@@ -44,10 +42,7 @@ internal sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> A
             json.Property("rq", ack.ReviveQueueId);
             json.Property("so", ack.StartOffset);
             json.Property("t", ack.Topic);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         json.Property("brokerName", BrokerName);
         return json.EndBody();
     }

@@ -39,8 +39,7 @@ public sealed record BrokerEpochs(string ClusterName, string BrokerName, long Br
     internal static BrokerEpochs Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var epochs = new List<BrokerEpoch>();
-        foreach (var item in json["epochList"].Items) epochs.Add(new(item["epoch"].AsInt32(), item["startOffset"].AsInt64()));
+        var epochs = json["epochList"].AsList(static item => new BrokerEpoch(item["epoch"].AsInt32(), item["startOffset"].AsInt64()));
         return new(
             json["clusterName"].AsString() ?? "",
             json["brokerName"].AsString() ?? "",

@@ -7,36 +7,22 @@ internal sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, Con
     void IFastJsonObject.WriteProperties(FastJsonWriter json)
     {
         json.Property("consumeTps", ConsumeTps);
-        json.StartObject("offsetTable");
-        foreach (var (queue, offset) in Queues)
+        MessageQueue.WriteMap(json, "offsetTable", Queues, offset =>
         {
-            queue.WriteKey(json);
             json.StartObject();
             json.Property("brokerOffset", offset.BrokerOffset);
             json.Property("consumerOffset", offset.ConsumerOffset);
             json.Property("lastTimestamp", offset.LastTimestamp);
             json.Property("pullOffset", offset.ConsumerOffset + offset.InFlight);
             json.EndObject();
-        }
-
-        json.EndObject();
+        });
     }
 
     public static ConsumeStats Decode(ReadOnlySpan<byte> body) => Read(FastJson.Parse(body));
 
-    internal static ConsumeStats Read(FastJsonElement json)
-    {
-        var queues = new List<KeyValuePair<MessageQueue, ConsumeOffset>>();
-        foreach (var (key, value) in json["offsetTable"].Properties)
-        {
-            var offset = new ConsumeOffset(
-                value["brokerOffset"].AsInt64(),
-                value["consumerOffset"].AsInt64(),
-                value["lastTimestamp"].AsInt64()
-            );
-            queues.Add(new(MessageQueue.ReadKey(key), offset));
-        }
+    internal static ConsumeStats Read(FastJsonElement json) =>
+        new(MessageQueue.ReadMap(json["offsetTable"], ReadOffset), json["consumeTps"].AsDouble());
 
-        return new(queues, json["consumeTps"].AsDouble());
-    }
+    private static ConsumeOffset ReadOffset(FastJsonElement json) =>
+        new(json["brokerOffset"].AsInt64(), json["consumerOffset"].AsInt64(), json["lastTimestamp"].AsInt64());
 }

@@ -18,15 +18,7 @@ internal sealed record ConsumeStatsList(
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
         json.Property("brokerAddr", BrokerAddr);
-        json.StartArray("consumeStatsList");
-        foreach (var (group, stats) in Groups)
-        {
-            json.StartObject();
-            json.Property(group, stats);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        json.Objects("consumeStatsList", Groups, group => json.Property(group.Key, group.Value));
         json.Property("totalDiff", TotalDiff);
         return json.EndBody();
     }

@@ -14,19 +14,14 @@ internal sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartArray("consumeTimeSpanSet");
-        foreach (var span in Spans)
+        json.Objects("consumeTimeSpanSet", Spans, span =>
         {
-            json.StartObject();
             json.Property("consumeTimeStamp", span.ConsumeTimeStamp);
             json.Property("delayTime", span.DelayTimeMs);
             json.Property("maxTimeStamp", span.MaxTimeStamp);
             json.Property("messageQueue", span.Queue);
             json.Property("minTimeStamp", span.MinTimeStamp);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         return json.EndBody();
     }
 

@@ -105,14 +105,7 @@ internal sealed record ConsumerRunningInfo
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
         json.Property("jstack", Jstack);
-        json.StartObject("mqTable");
-        foreach (var (queue, info) in Queues)
-        {
-            queue.WriteKey(json);
-            json.Value(info);
-        }
-
-        json.EndObject();
+        MessageQueue.WriteMap(json, "mqTable", Queues, json.Value);
         json.Map("properties", Properties.OrderBy(static pair => pair.Key, StringComparer.Ordinal));
         json.Map("statusTable", Status);
         json.Property("subscriptionSet", Subscriptions);
@@ -122,8 +115,7 @@ internal sealed record ConsumerRunningInfo
     public static ConsumerRunningInfo Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
-        var queues = new List<KeyValuePair<MessageQueue, ProcessQueueInfo>>();
-        foreach (var (key, value) in json["mqTable"].Properties) queues.Add(new(MessageQueue.ReadKey(key), ProcessQueueInfo.Read(value)));
+        var queues = MessageQueue.ReadMap(json["mqTable"], ProcessQueueInfo.Read);
         var status = new Dictionary<string, ConsumeStatus>(StringComparer.Ordinal);
         foreach (var (key, value) in json["statusTable"].Properties) status[key.AsString() ?? ""] = ConsumeStatus.Read(value);
         var subscriptions = json["subscriptionSet"].AsList(SubscriptionData.Read);

@@ -222,6 +222,20 @@ internal sealed class FastJsonWriter(bool quoteKeys = false, ArrayBufferWriter<b
         EndArray();
     }
 
+    /// <summary>An array with one object for each item. <paramref name="writeProperties"/> writes what stands between its braces.</summary>
+    public void Objects<T>(string key, IEnumerable<T> items, Action<T> writeProperties)
+    {
+        StartArray(key);
+        foreach (var item in items)
+        {
+            StartObject();
+            writeProperties(item);
+            EndObject();
+        }
+
+        EndArray();
+    }
+
     public void Map<T>(string key, IEnumerable<KeyValuePair<string, T>> values)
         where T : IFastJsonObject
     {

@@ -18,15 +18,7 @@ internal sealed record HeartbeatData
         var json = FastJsonWriter.StartBody();
         json.Property("clientID", ClientId);
         json.Property("consumerDataSet", Consumers);
-        json.StartArray("producerDataSet");
-        foreach (var group in Producers)
-        {
-            json.StartObject();
-            json.Property("groupName", group);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        json.Objects("producerDataSet", Producers, group => json.Property("groupName", group));
         return json.EndBody();
     }
 

@@ -52,10 +52,8 @@ internal sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChang
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartArray("subscriptionSet");
-        foreach (var change in Changes)
+        json.Objects("subscriptionSet", Changes, change =>
         {
-            json.StartObject();
             json.Property("action", Actions[(int)change.Action]);
             json.Property("clientId", change.ClientId);
             json.Property("group", change.Group);
@@ -70,33 +68,26 @@ internal sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChang
 
             json.Property("topic", change.Topic);
             json.Property("version", change.Version);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         return json.EndBody();
     }
 
     /// <exception cref="FastJsonException">Not JSON, or an action that isn't known.</exception>
-    public static LiteSubscriptionsBody Decode(ReadOnlySpan<byte> body)
-    {
-        var changes = new List<LiteSubscriptionChange>();
-        foreach (var item in FastJson.Parse(body)["subscriptionSet"].Items)
-        {
-            var action = Array.IndexOf(Actions, item["action"].AsString());
-            if (action < 0) throw new FastJsonException($"there is no action {item["action"]} for lite subscriptions");
-            changes.Add(new(
-                (LiteAction)action,
-                item["clientId"].AsString() ?? "",
-                item["group"].AsString() ?? "",
-                item["topic"].AsString() ?? "",
-                item["liteTopicSet"].AsStrings(),
-                Start(item["offsetOption"]),
-                item["version"].AsInt64()
-            ));
-        }
+    public static LiteSubscriptionsBody Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["subscriptionSet"].AsList(ReadChange));
 
-        return new(changes);
+    private static LiteSubscriptionChange ReadChange(FastJsonElement item)
+    {
+        var action = Array.IndexOf(Actions, item["action"].AsString());
+        if (action < 0) throw new FastJsonException($"there is no action {item["action"]} for lite subscriptions");
+        return new(
+            (LiteAction)action,
+            item["clientId"].AsString() ?? "",
+            item["group"].AsString() ?? "",
+            item["topic"].AsString() ?? "",
+            item["liteTopicSet"].AsStrings(),
+            Start(item["offsetOption"]),
+            item["version"].AsInt64()
+        );
     }
 
     private static LiteStart? Start(FastJsonElement option) =>

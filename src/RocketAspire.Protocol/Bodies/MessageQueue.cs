@@ -27,15 +27,32 @@ public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) 
         json.Property("topic", Topic);
     }
 
-    /// <summary>As the key of a map: Java's fastjson writes the whole object there.</summary>
-    internal void WriteKey(FastJsonWriter json) => json.ObjectKey(FastJsonWriter.Encode(this));
+    /// <summary>Writes a map by queue. Java's fastjson writes the whole object as the key.</summary>
+    internal static void WriteMap<T>(FastJsonWriter json, string name, IEnumerable<KeyValuePair<MessageQueue, T>> map, Action<T> writeValue)
+    {
+        json.StartObject(name);
+        foreach (var (queue, value) in map)
+        {
+            json.ObjectKey(FastJsonWriter.Encode(queue));
+            writeValue(value);
+        }
+
+        json.EndObject();
+    }
+
+    internal static List<KeyValuePair<MessageQueue, T>> ReadMap<T>(FastJsonElement json, Func<FastJsonElement, T> readValue)
+    {
+        var map = new List<KeyValuePair<MessageQueue, T>>();
+        foreach (var (key, value) in json.Properties) map.Add(new(ReadKey(key), readValue(value)));
+        return map;
+    }
 
     internal static MessageQueue Read(FastJsonElement json) =>
         new(json["topic"].AsString() ?? "", json["brokerName"].AsString() ?? "", json["queueId"].AsInt32());
 
     /// <summary>Reads a map's key, which is the object itself or a string that holds it.</summary>
     /// <exception cref="FastJsonException">A string that is no JSON.</exception>
-    internal static MessageQueue ReadKey(FastJsonElement key)
+    private static MessageQueue ReadKey(FastJsonElement key)
     {
         if (key.Kind != FastJsonKind.String) return Read(key);
         return Read(FastJson.Parse(System.Text.Encoding.UTF8.GetBytes(key.AsString() ?? "")));

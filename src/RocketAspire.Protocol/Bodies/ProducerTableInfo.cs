@@ -21,19 +21,14 @@ public sealed record ProducerTableInfo(SortedDictionary<string, IReadOnlyList<Pr
         json.StartObject("data");
         foreach (var (group, producers) in Groups)
         {
-            json.StartArray(group);
-            foreach (var producer in producers)
+            json.Objects(group, producers, producer =>
             {
-                json.StartObject();
                 json.Property("clientId", producer.ClientId);
                 json.Property("language", producer.Language);
                 json.Property("lastUpdateTimestamp", producer.LastUpdateTimestamp);
                 json.Property("remoteIP", producer.RemoteIp);
                 json.Property("version", producer.Version);
-                json.EndObject();
-            }
-
-            json.EndArray();
+            });
         }
 
         json.EndObject();

@@ -9,24 +9,16 @@ internal sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consu
     public byte[] Encode()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartArray("consumers");
-        foreach (var (client, consumer) in Consumers)
+        json.Objects("consumers", Consumers, proxied =>
         {
-            json.StartObject();
-            json.Property("client", client);
-            json.Property("consumer", consumer);
-            json.EndObject();
-        }
-
-        json.EndArray();
+            json.Property("client", proxied.Client);
+            json.Property("consumer", proxied.Consumer);
+        });
         return json.EndBody();
     }
 
-    public static ProxiedConsumersBody Decode(ReadOnlySpan<byte> body)
-    {
-        var consumers = new List<ProxiedConsumer>();
-        foreach (var item in FastJson.Parse(body)["consumers"].Items)
-            consumers.Add(new(ClientConnection.Read(item["client"]), ConsumerData.Read(item["consumer"])));
-        return new(consumers);
-    }
+    public static ProxiedConsumersBody Decode(ReadOnlySpan<byte> body) => new(FastJson.Parse(body)["consumers"].AsList(ReadConsumer));
+
+    private static ProxiedConsumer ReadConsumer(FastJsonElement item) =>
+        new(ClientConnection.Read(item["client"]), ConsumerData.Read(item["consumer"]));
 }

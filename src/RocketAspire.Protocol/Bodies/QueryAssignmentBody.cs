@@ -41,16 +41,11 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
         var json = FastJsonWriter.StartBody();
         if (Assignments is not null)
         {
-            json.StartArray("messageQueueAssignments");
-            foreach (var (queue, mode) in Assignments)
+            json.Objects("messageQueueAssignments", Assignments, assignment =>
             {
-                json.StartObject();
-                json.Property("messageQueue", queue);
-                json.Property("mode", mode);
-                json.EndObject();
-            }
-
-            json.EndArray();
+                json.Property("messageQueue", assignment.Queue);
+                json.Property("mode", assignment.Mode);
+            });
         }
 
         return json.EndBody();
@@ -60,8 +55,7 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
     {
         var json = FastJson.Parse(body)["messageQueueAssignments"];
         if (json.IsAbsent) return new((IReadOnlyList<QueueAssignment>?)null);
-        var assignments = new List<QueueAssignment>();
-        foreach (var item in json.Items) assignments.Add(new(MessageQueue.Read(item["messageQueue"]), item["mode"].AsString() ?? "PULL"));
-        return new(assignments);
+        return new(json.AsList(static item =>
+            new QueueAssignment(MessageQueue.Read(item["messageQueue"]), item["mode"].AsString() ?? "PULL")));
     }
 }

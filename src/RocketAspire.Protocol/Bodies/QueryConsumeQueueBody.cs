@@ -30,18 +30,13 @@ public sealed record QueryConsumeQueueBody
         json.Property("filterData", FilterData);
         json.Property("maxQueueIndex", MaxQueueIndex);
         json.Property("minQueueIndex", MinQueueIndex);
-        json.StartArray("queueData");
-        foreach (var entry in Entries)
+        json.Objects("queueData", Entries, entry =>
         {
-            json.StartObject();
             json.Property("eval", false);
             json.Property("physicOffset", entry.PhysicOffset);
             json.Property("physicSize", entry.PhysicSize);
             json.Property("tagsCode", entry.TagsCode);
-            json.EndObject();
-        }
-
-        json.EndArray();
+        });
         json.Property("subscriptionData", Subscription);
         return json.EndBody();
     }

@@ -11,8 +11,7 @@ internal sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue,
     public byte[] Encode(bool quoteKeys)
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
-        json.Key("offsetTable");
-        WriteMap(json, Offsets);
+        MessageQueue.WriteMap(json, "offsetTable", Offsets, json.Value);
         return json.EndBody();
     }
 
@@ -20,41 +19,20 @@ internal sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue,
     public byte[] EncodeForC()
     {
         var json = FastJsonWriter.StartBody();
-        json.StartArray("offsetTable");
-        foreach (var (queue, offset) in Offsets)
+        json.Objects("offsetTable", Offsets, place =>
         {
-            json.StartObject();
-            json.Property("brokerName", queue.BrokerName);
-            json.Property("offset", offset);
-            json.Property("queueId", queue.QueueId);
-            json.Property("topic", queue.Topic);
-            json.EndObject();
-        }
-
-        json.EndArray();
+            json.Property("brokerName", place.Key.BrokerName);
+            json.Property("offset", place.Value);
+            json.Property("queueId", place.Key.QueueId);
+            json.Property("topic", place.Key.Topic);
+        });
         return json.EndBody();
     }
 
     public static QueueOffsetsBody Decode(ReadOnlySpan<byte> body) => new(ReadMap(FastJson.Parse(body)["offsetTable"]));
 
-    internal static void WriteMap(FastJsonWriter json, IReadOnlyList<KeyValuePair<MessageQueue, long>> offsets)
-    {
-        json.StartObject();
-        foreach (var (queue, offset) in offsets)
-        {
-            queue.WriteKey(json);
-            json.Value(offset);
-        }
-
-        json.EndObject();
-    }
-
-    internal static List<KeyValuePair<MessageQueue, long>> ReadMap(FastJsonElement json)
-    {
-        var offsets = new List<KeyValuePair<MessageQueue, long>>();
-        foreach (var (key, value) in json.Properties) offsets.Add(new(MessageQueue.ReadKey(key), value.AsInt64()));
-        return offsets;
-    }
+    internal static List<KeyValuePair<MessageQueue, long>> ReadMap(FastJsonElement json) =>
+        MessageQueue.ReadMap(json, static offset => offset.AsInt64());
 }
 
 /// <summary>Where a group's clients stand in their queues: answer to 221 (one client's) and to 223 (by client id).</summary>
@@ -71,15 +49,9 @@ internal sealed record ConsumerStatusBody(
     {
         var json = FastJsonWriter.StartBody(quoteKeys);
         json.StartObject("consumerTable");
-        foreach (var (clientId, offsets) in Clients)
-        {
-            json.Key(clientId);
-            QueueOffsetsBody.WriteMap(json, offsets);
-        }
-
+        foreach (var (clientId, offsets) in Clients) MessageQueue.WriteMap(json, clientId, offsets, json.Value);
         json.EndObject();
-        json.Key("messageQueueTable");
-        QueueOffsetsBody.WriteMap(json, Own);
+        MessageQueue.WriteMap(json, "messageQueueTable", Own, json.Value);
         return json.EndBody();
     }
 

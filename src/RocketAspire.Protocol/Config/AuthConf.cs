@@ -8,88 +8,75 @@ namespace RocketAspire.Protocol.Config;
 /// </remarks>
 internal static class AuthConf
 {
-    private static readonly ConfKeyTable Table = new();
+    private static readonly ConfKeyTable Table = new(ConfVersions.V5);
 
     public static readonly BrokerConfKey<bool> AuthenticationEnabled = Table.Bool(
         "authenticationEnabled",
         false,
-        "take only requests that a user of this broker signed",
-        ConfVersions.V5
+        "take only requests that a user of this broker signed"
     );
     public static readonly BrokerConfKey<bool> AuthorizationEnabled = Table.Bool(
         "authorizationEnabled",
         false,
-        "take only requests that the user's policies allow",
-        ConfVersions.V5
+        "take only requests that the user's policies allow"
     );
     public static readonly BrokerConfKey<string> InitAuthenticationUser = Table.Text(
         "initAuthenticationUser",
         null,
-        "the first super user, made when it isn't there: {\"username\":\"…\",\"password\":\"…\"}",
-        ConfVersions.V5
+        "the first super user, made when it isn't there: {\"username\":\"…\",\"password\":\"…\"}"
     );
     public static readonly BrokerConfKey<string> InnerClientAuthenticationCredentials = Table.Text(
         "innerClientAuthenticationCredentials",
         null,
         "what this broker signs its requests to others with, a super user made when it isn't there: "
-            + "{\"accessKey\":\"…\",\"secretKey\":\"…\"}",
-        ConfVersions.V5
+            + "{\"accessKey\":\"…\",\"secretKey\":\"…\"}"
     );
     public static readonly BrokerConfKey<string> AuthenticationWhitelist = Table.Text(
         "authenticationWhitelist",
         null,
-        "request codes that need no signature, separated by commas",
-        ConfVersions.V5
+        "request codes that need no signature, separated by commas"
     );
     public static readonly BrokerConfKey<string> AuthorizationWhitelist = Table.Text(
         "authorizationWhitelist",
         null,
-        "request codes that need no policy, separated by commas",
-        ConfVersions.V5
+        "request codes that need no policy, separated by commas"
     );
     public static readonly BrokerConfKey<bool> MigrateAuthFromV1Enabled = Table.Bool(
         "migrateAuthFromV1Enabled",
         false,
-        "make users and policies of the accounts in plain_acl.yml at start",
-        ConfVersions.V5
+        "make users and policies of the accounts in plain_acl.yml at start"
     );
 
     /// <summary>Names of Java classes. The embedded broker implements Apache's own classes and can't load others.</summary>
     public static readonly IReadOnlyList<BrokerConfKey<string>> Classes =
     [
-        Table.Text("authenticationProvider", null, "how signatures are checked: Apache's DefaultAuthenticationProvider", ConfVersions.V5),
+        Table.Text("authenticationProvider", null, "how signatures are checked: Apache's DefaultAuthenticationProvider"),
         Table.Text(
             "authenticationMetadataProvider",
             null,
-            "where users are: Apache's LocalAuthenticationMetadataProvider",
-            ConfVersions.V5
+            "where users are: Apache's LocalAuthenticationMetadataProvider"
         ),
         Table.Text(
             "authenticationStrategy",
             null,
-            "Apache's StatelessAuthenticationStrategy or StatefulAuthenticationStrategy",
-            ConfVersions.V5
+            "Apache's StatelessAuthenticationStrategy or StatefulAuthenticationStrategy"
         ),
-        Table.Text("authorizationProvider", null, "how policies are read: Apache's DefaultAuthorizationProvider", ConfVersions.V5),
+        Table.Text("authorizationProvider", null, "how policies are read: Apache's DefaultAuthorizationProvider"),
         Table.Text(
             "authorizationMetadataProvider",
             null,
-            "where policies are: Apache's LocalAuthorizationMetadataProvider",
-            ConfVersions.V5
+            "where policies are: Apache's LocalAuthorizationMetadataProvider"
         ),
         Table.Text(
             "authorizationStrategy",
             null,
-            "Apache's StatelessAuthorizationStrategy or StatefulAuthorizationStrategy",
-            ConfVersions.V5
+            "Apache's StatelessAuthorizationStrategy or StatefulAuthorizationStrategy"
         ),
     ];
 
-    private static readonly Dictionary<string, BrokerConfKey> ByName = BrokerConf.Index(Table.Keys);
-
     public static IReadOnlyList<BrokerConfKey> Declared => Table.Keys;
 
-    public static BrokerConfKey? Find(string name) => ByName.GetValueOrDefault(name);
+    public static BrokerConfKey? Find(string name) => Table.Find(name);
 
     /// <summary>The account of <see cref="InitAuthenticationUser"/>; null when none is set.</summary>
     /// <exception cref="FastJsonException">It isn't JSON, or one of the two keys is missing.</exception>

@@ -17,23 +17,16 @@ internal sealed record ConfProblem(int Line, ConfSeverity Severity, string Key, 
 }
 
 /// <summary>A node's settings as read from its file: typed values, with defaults where nothing is written.</summary>
-internal sealed class BrokerSettings
+internal sealed class BrokerSettings(PropertiesFile file)
 {
     /// <summary>With more unknown keys than this, no similar keys are suggested: the file is of something else.</summary>
     private const int MostGuesses = 50;
 
     private const string ServerSideReset = "useServerSideResetOffset";
 
-    private readonly PropertiesFile _file;
-    private readonly ImitatedRelease? _release;
+    private readonly ImitatedRelease? _release = BrokerConf.BehaveLike.Parse(file.Get(BrokerConf.BehaveLike.Name));
 
-    private BrokerSettings(PropertiesFile file)
-    {
-        _file = file;
-        _release = BrokerConf.BehaveLike.Parse(file.Get(BrokerConf.BehaveLike.Name));
-    }
-
-    public PropertiesFile File => _file;
+    public PropertiesFile File => file;
 
     /// <summary>
     /// Takes a file's pairs. A value of the wrong kind is an error (Apache's broker would keep its default without a word);
@@ -72,9 +65,9 @@ internal sealed class BrokerSettings
     public IEnumerable<ConfProblem> ReleaseProblems()
     {
         if (_release is not { } release) yield break;
-        foreach (var line in _file.Lines)
+        foreach (var line in file.Lines)
         {
-            if (release.WhyRefused(line.Key, _file.Get(line.Key)!) is { } why)
+            if (release.WhyRefused(line.Key, file.Get(line.Key)!) is { } why)
             {
                 yield return new(line.Line, ConfSeverity.Error, line.Key, why);
             }
@@ -92,12 +85,12 @@ internal sealed class BrokerSettings
     public bool ResetsOffsetsInBroker =>
         _release is not null
         && _release.Has(BrokerConf.Find(ServerSideReset)!)
-        && !"false".Equals(_file.Get(ServerSideReset)?.Trim(), StringComparison.OrdinalIgnoreCase);
+        && !"false".Equals(file.Get(ServerSideReset)?.Trim(), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The keys that the file sets and that the embedded node doesn't look at.</summary>
     public IEnumerable<BrokerConfKey> Unhonoured()
     {
-        foreach (var line in _file.Lines)
+        foreach (var line in file.Lines)
         {
             if (BrokerConf.Find(line.Key) is { IsHonoured: false } key && (_release is null || key.Name != ServerSideReset))
                 yield return key;
@@ -113,7 +106,7 @@ internal sealed class BrokerSettings
     public SortedDictionary<string, string> InForce()
     {
         var all = _release is null ? OwnDefaults() : DefaultsOf(_release);
-        foreach (var line in _file.Lines) all[line.Key] = line.Value;
+        foreach (var line in file.Lines) all[line.Key] = line.Value;
         if (Get(BrokerConf.HaListenPort) == 0)
             all[BrokerConf.HaListenPort.Name] = BrokerConf.HaListenPort.Format(Get(BrokerConf.ListenPort) + 1);
         return all;
@@ -140,5 +133,5 @@ internal sealed class BrokerSettings
         return all;
     }
 
-    private string? Given(BrokerConfKey key) => _release?.Ignores(key) == true ? null : _file.Get(key.Name);
+    private string? Given(BrokerConfKey key) => _release?.Ignores(key) == true ? null : file.Get(key.Name);
 }

@@ -1,76 +1,49 @@
 using System.Globalization;
+using System.Numerics;
 
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>Declares typed keys and remembers them, so that a declaration stands in one place only.</summary>
-internal sealed class ConfKeyTable
+/// <param name="usualVersions">Who reads a key whose declaration names no versions.</param>
+internal sealed class ConfKeyTable(ConfVersions usualVersions = ConfVersions.Both)
 {
     private readonly List<BrokerConfKey> _keys = new(128);
+    private readonly Dictionary<string, BrokerConfKey> _byName = new(StringComparer.Ordinal);
 
     public IReadOnlyList<BrokerConfKey> Keys => _keys;
 
-    public BrokerConfKey<int> Int(
-        string name,
-        int value,
-        string meaning,
-        long? min = 0,
-        long? max = null,
-        ConfVersions versions = ConfVersions.Both,
-        string? notHonoured = null,
-        string? inV4 = null,
-        long? below = null,
-        Func<long, long>? above = null
-    ) =>
-        Add(
-            new BrokerConfKey<int>(
-                name,
-                ConfKind.Int,
-                value,
-                text => int.Parse(text, CultureInfo.InvariantCulture),
-                v => v.ToString(CultureInfo.InvariantCulture)
-            )
-            {
-                Default = value.ToString(CultureInfo.InvariantCulture),
-                DefaultInV4 = inV4,
-                Meaning = meaning,
-                Minimum = min,
-                Maximum = max,
-                BelowRange = below,
-                AboveRange = above,
-                Versions = versions,
-                NotHonouredBecause = notHonoured,
-            }
-        );
+    public BrokerConfKey? Find(string name) => _byName.GetValueOrDefault(name);
 
-    public BrokerConfKey<long> Long(
+    /// <typeparam name="T"><c>int</c> or <c>long</c>.</typeparam>
+    public BrokerConfKey<T> Number<T>(
         string name,
-        long value,
+        T value,
         string meaning,
         long? min = 0,
         long? max = null,
-        ConfVersions versions = ConfVersions.Both,
+        ConfVersions? versions = null,
         string? notHonoured = null,
         string? inV4 = null,
         long? below = null,
         Func<long, long>? above = null
-    ) =>
+    ) where T : IBinaryInteger<T> =>
         Add(
-            new BrokerConfKey<long>(
+            new BrokerConfKey<T>(
                 name,
-                ConfKind.Long,
+                typeof(T) == typeof(long) ? ConfKind.Long : ConfKind.Int,
                 value,
-                text => long.Parse(text, CultureInfo.InvariantCulture),
-                v => v.ToString(CultureInfo.InvariantCulture)
+                text => T.Parse(text, CultureInfo.InvariantCulture),
+                v => v.ToString(null, CultureInfo.InvariantCulture)
             )
             {
-                Default = value.ToString(CultureInfo.InvariantCulture),
+                Default = value.ToString(null, CultureInfo.InvariantCulture),
                 DefaultInV4 = inV4,
                 Meaning = meaning,
                 Minimum = min,
                 Maximum = max,
                 BelowRange = below,
                 AboveRange = above,
-                Versions = versions,
+                Versions = versions ?? usualVersions,
                 NotHonouredBecause = notHonoured,
             }
         );
@@ -79,7 +52,7 @@ internal sealed class ConfKeyTable
         string name,
         bool value,
         string meaning,
-        ConfVersions versions = ConfVersions.Both,
+        ConfVersions? versions = null,
         string? notHonoured = null
     ) =>
         Add(
@@ -93,7 +66,7 @@ internal sealed class ConfKeyTable
             {
                 Default = value ? "true" : "false",
                 Meaning = meaning,
-                Versions = versions,
+                Versions = versions ?? usualVersions,
                 NotHonouredBecause = notHonoured,
             }
         );
@@ -105,7 +78,7 @@ internal sealed class ConfKeyTable
         string name,
         string? value,
         string meaning,
-        ConfVersions versions = ConfVersions.Both,
+        ConfVersions? versions = null,
         string? notHonoured = null
     ) =>
         Add(
@@ -113,7 +86,7 @@ internal sealed class ConfKeyTable
             {
                 Default = value,
                 Meaning = meaning,
-                Versions = versions,
+                Versions = versions ?? usualVersions,
                 NotHonouredBecause = notHonoured,
             }
         );
@@ -132,6 +105,7 @@ internal sealed class ConfKeyTable
                 Default = Array.Find(choices, c => EqualityComparer<T>.Default.Equals(c.Value, value)).Text,
                 Meaning = meaning,
                 Choices = Array.ConvertAll(choices, c => c.Text),
+                Versions = usualVersions,
             }
         );
 
@@ -153,6 +127,7 @@ internal sealed class ConfKeyTable
     private BrokerConfKey<T> Add<T>(BrokerConfKey<T> key)
     {
         _keys.Add(key);
+        _byName.Add(key.Name, key);
         return key;
     }
 }

@@ -6,7 +6,7 @@ namespace RocketAspire.Protocol.Config;
 /// <remarks>
 /// Clients infer a broker's features from the version and the language in its headers, so such a node also reports Java as its language.
 /// </remarks>
-internal sealed class ImitatedRelease
+internal sealed class ImitatedRelease(ApacheRelease apacheRelease, int protocolVersion)
 {
     // They say how the node is operated, not what its clients see. Ignoring bindAddress would also open ports.
     private static readonly string[] Operational =
@@ -14,12 +14,6 @@ internal sealed class ImitatedRelease
         "bindAddress", "totalReplicas", "innerClientAuthenticationCredentials",
         "metricsExporterType", "metricsGrpcExporterTarget", "metricsPromExporterHost", "metricsPromExporterPort",
     ];
-
-    private ImitatedRelease(ApacheRelease release, int protocolVersion)
-    {
-        Release = release;
-        Sender = new(LanguageCode.Java, protocolVersion);
-    }
 
     public static ImitatedRelease V4_9 { get; } = new(new(4, 9, 8), RocketMQVersion.V4_9_8);
 
@@ -36,12 +30,12 @@ internal sealed class ImitatedRelease
     public string FullName => Release.ToString();
 
     /// <summary>What the nodes of this release write into the header of each request and response.</summary>
-    public RemotingSender Sender { get; }
+    public RemotingSender Sender { get; } = new(LanguageCode.Java, protocolVersion);
 
     /// <summary>Whether a proxy can serve its brokers: the proxy needs pop, which came with 5.0.</summary>
     public bool HasProxy => Release.HasPop;
 
-    internal ApacheRelease Release { get; }
+    internal ApacheRelease Release { get; } = apacheRelease;
 
     /// <summary>An elected leader registers its own address, as Apache's does, and its group has no shared one.</summary>
     public bool LeaderKeepsOwnAddress { get; private init; }

@@ -10,7 +10,7 @@ internal static class NameServerConf
 
     private static readonly ConfKeyTable Table = new();
 
-    public static readonly BrokerConfKey<int> ListenPort = Table.Int("listenPort", 9876, "the port for brokers and clients", 1, 65535);
+    public static readonly BrokerConfKey<int> ListenPort = Table.Number("listenPort", 9876, "the port for brokers and clients", 1, 65535);
     public static readonly BrokerConfKey<string> BindAddress = Table.Text(
         "bindAddress",
         "0.0.0.0",
@@ -68,7 +68,7 @@ internal static class NameServerConf
         "let routes show a group's smallest living slave as its master",
         ConfVersions.V5
     );
-    public static readonly BrokerConfKey<long> ScanNotActiveBrokerInterval = Table.Long(
+    public static readonly BrokerConfKey<long> ScanNotActiveBrokerInterval = Table.Number<long>(
         "scanNotActiveBrokerInterval",
         5_000,
         "ms between looks for brokers that went silent",
@@ -123,8 +123,6 @@ internal static class NameServerConf
     public static readonly BrokerConfKey<ImitatedRelease?> BehaveLike = Table.BehaveLike();
     internal static readonly BrokerConfKey<string> PublishedRevision = Table.PublishedRevision();
 
-    private static readonly Dictionary<string, BrokerConfKey> ByName = BrokerConf.Index(Table.Keys);
-
     public static IReadOnlyList<BrokerConfKey> Declared => Table.Keys;
 
     /// <summary>What is in force in an Apache name server of 4.9 without a file, as far as it is fixed.</summary>
@@ -138,5 +136,5 @@ internal static class NameServerConf
 
     /// <summary>Looks a key up by its exact name, those of the network layer included.</summary>
     public static BrokerConfKey? Find(string name) =>
-        ByName.TryGetValue(name, out var key) ? key : TlsConf.Find(name) ?? ApacheKeys.NameServer.GetValueOrDefault(name);
+        Table.Find(name) ?? TlsConf.Find(name) ?? ApacheKeys.NameServer.GetValueOrDefault(name);
 }

@@ -1,23 +1,15 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>The settings that one kind of node reads, and how Apache's node of that kind is called in messages.</summary>
-internal sealed class SettingsCatalogue
+internal sealed class SettingsCatalogue(string node, Func<string, BrokerConfKey?> find, Func<IEnumerable<BrokerConfKey>> all)
 {
-    private readonly Func<string, BrokerConfKey?> _find;
-    private readonly Lazy<Dictionary<string, BrokerConfKey?>> _anyCase;
-
-    private SettingsCatalogue(string node, Func<string, BrokerConfKey?> find, Func<IEnumerable<BrokerConfKey>> all)
+    private readonly Lazy<Dictionary<string, BrokerConfKey?>> _anyCase = new(() =>
     {
-        Node = node;
-        _find = find;
-        _anyCase = new(() =>
-        {
-            var keys = new Dictionary<string, BrokerConfKey?>(StringComparer.OrdinalIgnoreCase);
-            // Two keys that differ in their case only say nothing about a third spelling.
-            foreach (var key in all()) keys[key.Name] = keys.ContainsKey(key.Name) ? null : key;
-            return keys;
-        });
-    }
+        var keys = new Dictionary<string, BrokerConfKey?>(StringComparer.OrdinalIgnoreCase);
+        // Two keys that differ in their case only say nothing about a third spelling.
+        foreach (var key in all()) keys[key.Name] = keys.ContainsKey(key.Name) ? null : key;
+        return keys;
+    });
 
     public static SettingsCatalogue Broker { get; } =
         new("broker", BrokerConf.Find, static () => BrokerConf.Declared.Concat(BrokerConf.Undeclared));
@@ -31,10 +23,10 @@ internal sealed class SettingsCatalogue
     public static SettingsCatalogue Tls { get; } = new("node", TlsConf.Find, static () => TlsConf.Declared);
 
     /// <summary>broker, name server or node.</summary>
-    public string Node { get; }
+    public string Node => node;
 
-    public BrokerConfKey? Find(string name) => _find(name);
+    public BrokerConfKey? Find(string name) => find(name);
 
     /// <summary>Looks a key up without regard to letter case.</summary>
-    public BrokerConfKey? FindAnyCase(string name) => _find(name) ?? _anyCase.Value.GetValueOrDefault(name);
+    public BrokerConfKey? FindAnyCase(string name) => find(name) ?? _anyCase.Value.GetValueOrDefault(name);
 }

@@ -14,7 +14,13 @@ namespace RocketAspire.Protocol.Config;
 /// </para>
 /// <para>Authors don't see such changes, and the linter and the nodes must give the same answer about them.</para>
 /// </remarks>
-internal sealed class SettingsFile
+/// <param name="Pairs">Keys and values as a clean file would have them, with the lines on which they stand.</param>
+/// <param name="Remarks">
+/// What was read otherwise than it is written, and what Apache's nodes make of it: an error where they go another way than the file says.
+/// Our nodes start with such a file.
+/// </param>
+/// <param name="Failure">Why the file can't be read; no node may start with it. Null when it can be.</param>
+internal sealed record SettingsFile(PropertiesFile Pairs, IReadOnlyList<ConfProblem> Remarks, ConfProblem? Failure)
 {
     /// <summary>Larger files are refused unread. A settings file has a few kilobytes.</summary>
     public const int MaxBytes = 1024 * 1024;
@@ -24,26 +30,6 @@ internal sealed class SettingsFile
 
     /// <summary>What remarks about a file's encoding have in the place of a key.</summary>
     public const string EncodingKey = "encoding";
-
-    private SettingsFile(PropertiesFile pairs, IReadOnlyList<ConfProblem> remarks, ConfProblem? failure)
-    {
-        Pairs = pairs;
-        Remarks = remarks;
-        Failure = failure;
-    }
-
-    /// <summary>Keys and values as a clean file would have them, with the lines on which they stand.</summary>
-    public PropertiesFile Pairs { get; }
-
-    /// <summary>
-    /// What was read otherwise than it is written, and what Apache's nodes make of it: an error where they go another way than the file
-    /// says.
-    /// Our nodes start with such a file.
-    /// </summary>
-    public IReadOnlyList<ConfProblem> Remarks { get; }
-
-    /// <summary>Why the file can't be read; no node may start with it. Null when it can be.</summary>
-    public ConfProblem? Failure { get; }
 
     /// <summary>Reads a file's bytes; the cost grows with their number only.</summary>
     public static SettingsFile Read(ReadOnlySpan<byte> content, SettingsCatalogue catalogue)

@@ -33,7 +33,8 @@ internal enum RecordStatus
 /// and, for V2,
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/message/MessageVersion.java
 /// </remarks>
-internal readonly ref struct MessageRecordView
+internal readonly ref struct MessageRecordView(
+    ReadOnlySpan<byte> record, int storeTimestampAt, int afterStoreHost, int bodyAt, int topicAt, int topicLength, int propertiesAt)
 {
     public const int QueueIdPosition = 12;
     public const int QueueOffsetPosition = 20;
@@ -44,32 +45,7 @@ internal readonly ref struct MessageRecordView
     /// <summary>Bytes of a record with IPv4 hosts and nothing in it: the least that a record can take.</summary>
     public const int MinSize = 91;
 
-    private readonly ReadOnlySpan<byte> _record;
-    private readonly int _storeTimestampAt;
-    private readonly int _afterStoreHost;
-    private readonly int _bodyAt;
-    private readonly int _topicAt;
-    private readonly int _topicLength;
-    private readonly int _propertiesAt;
-
-    private MessageRecordView(
-        ReadOnlySpan<byte> record,
-        int storeTimestampAt,
-        int afterStoreHost,
-        int bodyAt,
-        int topicAt,
-        int topicLength,
-        int propertiesAt
-    )
-    {
-        _record = record;
-        _storeTimestampAt = storeTimestampAt;
-        _afterStoreHost = afterStoreHost;
-        _bodyAt = bodyAt;
-        _topicAt = topicAt;
-        _topicLength = topicLength;
-        _propertiesAt = propertiesAt;
-    }
+    private readonly ReadOnlySpan<byte> _record = record;
 
     public ReadOnlySpan<byte> Bytes => _record;
 
@@ -92,26 +68,26 @@ internal readonly ref struct MessageRecordView
     public IPEndPoint BornHost => Host(BornHostPosition, (SysFlag & MessageSysFlag.BornHostV6) != 0);
 
     /// <summary>Address and port, which are the same for messages of one connection.</summary>
-    internal ReadOnlySpan<byte> BornHostBytes => _record[BornHostPosition.._storeTimestampAt];
+    internal ReadOnlySpan<byte> BornHostBytes => _record[BornHostPosition..storeTimestampAt];
 
-    public long StoreTimestamp => Int64(_storeTimestampAt);
+    public long StoreTimestamp => Int64(storeTimestampAt);
 
-    public IPEndPoint StoreHost => Host(_storeTimestampAt + 8, (SysFlag & MessageSysFlag.StoreHostV6) != 0);
+    public IPEndPoint StoreHost => Host(storeTimestampAt + 8, (SysFlag & MessageSysFlag.StoreHostV6) != 0);
 
     /// <inheritdoc cref="BornHostBytes"/>
-    internal ReadOnlySpan<byte> StoreHostBytes => _record[(_storeTimestampAt + 8).._afterStoreHost];
+    internal ReadOnlySpan<byte> StoreHostBytes => _record[(storeTimestampAt + 8)..afterStoreHost];
 
-    public int ReconsumeTimes => Int32(_afterStoreHost);
+    public int ReconsumeTimes => Int32(afterStoreHost);
 
-    public long PreparedTransactionOffset => Int64(_afterStoreHost + 4);
+    public long PreparedTransactionOffset => Int64(afterStoreHost + 4);
 
-    public ReadOnlySpan<byte> Body => _record.Slice(_bodyAt, Int32(_bodyAt - 4));
+    public ReadOnlySpan<byte> Body => _record.Slice(bodyAt, Int32(bodyAt - 4));
 
-    internal int BodyPosition => _bodyAt;
+    internal int BodyPosition => bodyAt;
 
-    public ReadOnlySpan<byte> Topic => _record.Slice(_topicAt, _topicLength);
+    public ReadOnlySpan<byte> Topic => _record.Slice(topicAt, topicLength);
 
-    public ReadOnlySpan<byte> Properties => _record[_propertiesAt..];
+    public ReadOnlySpan<byte> Properties => _record[propertiesAt..];
 
     /// <summary>CRC-32 of the body with the top bit cleared equals the stored one. An empty body always passes, as at Apache.</summary>
     public bool HasGoodCrc => Body.IsEmpty || BodyCrc == CrcOf(Body);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using System.CommandLine.Parsing;
 using RocketAspire.Client;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
@@ -45,20 +46,11 @@ internal sealed class OperationCommand(ToolHost host, Operation operation, Conne
 
     private void AddArgument(Command command, Input input)
     {
-        Argument argument;
-        if (input.IsList)
-        {
-            var many = new Argument<string[]>(input.Name) { Arity = ArgumentArity.OneOrMore };
-            _values.Add((input, line => line.GetValue(many) ?? []));
-            argument = many;
-        }
-        else
-        {
-            var arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne;
-            var one = new Argument<string?>(input.Name) { Arity = arity };
-            _values.Add((input, line => line.GetValue(one) is { } text ? [text] : []));
-            argument = one;
-        }
+        var arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne;
+        Argument argument = input.IsList
+            ? new Argument<string[]>(input.Name) { Arity = ArgumentArity.OneOrMore }
+            : new Argument<string?>(input.Name) { Arity = arity };
+        _values.Add((input, line => TextsOf(line.GetResult(argument))));
 
         argument.Description = Sentence(input);
         Complete(argument.CompletionSources, input);
@@ -67,19 +59,8 @@ internal sealed class OperationCommand(ToolHost host, Operation operation, Conne
 
     private void AddOption(Command command, Input input)
     {
-        Option option;
-        if (input.IsList)
-        {
-            var many = new Option<string[]>("--" + input.Name);
-            _values.Add((input, line => line.GetValue(many) ?? []));
-            option = many;
-        }
-        else
-        {
-            var one = new Option<string?>("--" + input.Name);
-            _values.Add((input, line => line.GetValue(one) is { } text ? [text] : []));
-            option = one;
-        }
+        Option option = input.IsList ? new Option<string[]>("--" + input.Name) : new Option<string?>("--" + input.Name);
+        _values.Add((input, line => TextsOf(line.GetResult(option))));
 
         option.Description = Sentence(input);
         option.HelpName = input.Choices.Count > 0 ? string.Join('|', input.Choices) : input.IsNumber ? "N" : "VALUE";
@@ -87,6 +68,8 @@ internal sealed class OperationCommand(ToolHost host, Operation operation, Conne
         Complete(option.CompletionSources, input);
         command.Options.Add(option);
     }
+
+    private static string[] TextsOf(SymbolResult? given) => [.. given?.Tokens.Select(static token => token.Value) ?? []];
 
     private void Complete(List<Func<CompletionContext, IEnumerable<CompletionItem>>> sources, Input input)
     {

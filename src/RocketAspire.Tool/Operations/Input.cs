@@ -63,8 +63,8 @@ internal static class Inputs
     public static Input<string> Target(string name, string description, InputSubject subject = InputSubject.Other) =>
         Text(name, description, subject).AsArgument();
 
-        /// <summary>The same input as a required word of the command line, instead of an option.</summary>
-        public static Input<T> AsArgument<T>(this Input<T> input) => input with { IsPositional = true, IsRequired = true };
+    /// <summary>The same input as a required word of the command line, instead of an option.</summary>
+    public static Input<T> AsArgument<T>(this Input<T> input) => input with { IsPositional = true, IsRequired = true };
 
     public static Input<string> Text(string name, string description, InputSubject subject = InputSubject.Other) =>
         new(name, description, static text => text) { Subject = subject };

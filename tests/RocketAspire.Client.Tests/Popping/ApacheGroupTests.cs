@@ -78,7 +78,7 @@ public sealed class ApacheGroupTests : OnEmbeddedCluster
     }
 
     /// <param name="info">The name of the answer about the group's Lite topics; null: the account may not ask about Lite groups.</param>
-    private async Task<RocketMQAdmin> AdminAsync( string? info, bool isConnected = false)
+    private async Task<RocketMQAdmin> AdminAsync(string? info, bool isConnected = false)
     {
         await Cluster.TopicAsync(4, "Chats", "LITE");
         var bound = new SubscriptionGroupConfig { GroupName = "lite1", Attributes = new() { ["+lite.bind.topic"] = "Chats" } };

@@ -18,7 +18,7 @@ internal static class OffsetScenarios
 
         // A group that never committed begins at 0 where the queue's first message is still there.
         Assert.Equal("0", (await QueryAsync()).ExtFields["offset"]);
-        await scenario.CommitAsync( group, topic, 2);
+        await scenario.CommitAsync(group, topic, 2);
         Assert.Equal("2", (await QueryAsync()).ExtFields["offset"]);
 
         Task<RemotingCommand> QueryAsync() =>
@@ -40,7 +40,7 @@ internal static class OffsetScenarios
         }
 
         var messages = await scenario.PulledAsync(topic, 3);
-        await scenario.CommitAsync( group, topic, 3);
+        await scenario.CommitAsync(group, topic, 3);
         var told = new Calls(RequestCode.ResetConsumerClientOffset);
         await scenario.HeartbeatAsync(scenario.NewClient(told), "c1", group, topic);
         var answer = await scenario.DemandAsync(

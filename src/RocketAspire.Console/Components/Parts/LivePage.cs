@@ -12,7 +12,7 @@ namespace RocketAspire.Console.Components.Parts;
 /// <summary>A page that renders again after each poll and ignores clicks while an action runs.</summary>
 public abstract class LivePage : ComponentBase, IDisposable
 {
-    private bool _disposed;
+    private readonly CancellationTokenSource _closed = new();
     private bool _hasDialog;
     private bool _hasQueried;
     private bool _isRefreshing;
@@ -27,9 +27,14 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     [Inject] protected PageChoices Choices { get; set; } = null!;
 
+    [Inject] protected NavigationManager Navigation { get; set; } = null!;
+
     [Inject] protected ISnackbar Snackbar { get; set; } = null!;
 
     [Inject] protected IDialogService Dialogs { get; set; } = null!;
+
+    /// <summary>Cancelled when the user has left the page.</summary>
+    protected CancellationToken Closed => _closed.Token;
 
     protected ClusterSnapshot Now => Poller.Current;
 
@@ -54,7 +59,7 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     public void Dispose()
     {
-        _disposed = true;
+        _closed.Cancel();
         Poller.Changed -= OnPolled;
         L.Changed -= Redraw;
         Choices.Changed -= Redraw;
@@ -214,8 +219,8 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     private void OnPolled() => _ = InvokeAsync(async () =>
     {
-        if (_disposed) return;
+        if (Closed.IsCancellationRequested) return;
         if (!Busy && !_isRefreshing) await RefreshOnceAsync();
-        if (!_disposed) StateHasChanged();
+        if (!Closed.IsCancellationRequested) StateHasChanged();
     });
 }

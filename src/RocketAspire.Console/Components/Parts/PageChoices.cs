@@ -78,12 +78,7 @@ public sealed class PageChoices : IDisposable
     public void SetPage(int index) => Set((PageName, index == 0 ? null : (index + 1).ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>The position of a choice among the possible ones; the first is the default.</summary>
-    public int IndexOf(string name, IReadOnlyList<string> possible)
-    {
-        for (var i = 0; i < possible.Count; i++)
-            if (possible[i] == this[name]) return i;
-        return 0;
-    }
+    public int IndexOf(string name, string?[] possible) => Math.Max(0, Array.IndexOf(possible, this[name]));
 
     public void SetIndex(string name, IReadOnlyList<string> possible, int index)
     {

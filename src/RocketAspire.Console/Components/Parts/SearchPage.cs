@@ -25,8 +25,6 @@ public abstract class SearchPage : LivePage
     private string? _question;
     private string? _address;
 
-    [Inject] protected NavigationManager Navigation { get; set; } = null!;
-
     [Inject] protected MessageLookup Lookup { get; set; } = null!;
 
     [Inject] private ResentMessages Resent { get; set; } = null!;

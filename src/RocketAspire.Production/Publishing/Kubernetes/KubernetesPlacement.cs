@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Publishing.Containers;
 
@@ -17,19 +16,10 @@ internal sealed class KubernetesPlacement : PublishedPlacement
     ];
 
     public override NodePlace NameServer(int index, string name) =>
-        NodePlace.OfNameServer(
-            string.Create(CultureInfo.InvariantCulture, $"{NameServers}-{index}.{NameServers}"),
-            LocalPlacement.FirstNameServerPort,
-            ContainerFiles.NameServerFolder
-        );
+        NodePlace.OfNameServer($"{NameServers}-{index}.{NameServers}", LocalPlacement.FirstNameServerPort, ContainerFiles.NameServerFolder);
 
     public override NodePlace Broker(int group, int member, int ordinal, string name, string brokerName) =>
-        new(
-            string.Create(CultureInfo.InvariantCulture, $"{brokerName}-{member}.{brokerName}"),
-            LocalPlacement.FirstBrokerPort,
-            Home,
-            PeerPort
-        );
+        new($"{brokerName}-{member}.{brokerName}", LocalPlacement.FirstBrokerPort, Home, PeerPort);
 
     /// <summary>Why these groups can't be named there, in one line; null when they can.</summary>
     public static string? Problem(ClusterPlan plan) =>
