@@ -84,8 +84,8 @@ public class ConsumerBenchmarks
     [Benchmark(OperationsPerInvoke = Pulled)]
     public long FromFrameToProgress()
     {
-        ReadOnlySpan<byte> bytes = _frame;
-        RemotingFrame.TryRead(ref bytes, out var answer);
+        ReadOnlyMemory<byte> bytes = _frame;
+        RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var answer);
         var result = MessagePuller.Read("127.0.0.1:10911", answer!);
         var messages = new List<RocketMQReceivedMessage>(result.Messages.Count);
         foreach (var record in result.Messages) messages.Add(new RocketMQReceivedMessage(record, "broker-a"));

@@ -37,8 +37,8 @@ public class FrameCodecBenchmarks
     [Benchmark]
     public object ReadFrame()
     {
-        ReadOnlySpan<byte> bytes = _frame;
-        RemotingFrame.TryRead(ref bytes, out var command);
+        ReadOnlyMemory<byte> bytes = _frame;
+        RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var command);
         return command!;
     }
 

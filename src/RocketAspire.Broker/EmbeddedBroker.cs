@@ -242,7 +242,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
         var (counters, events) = (measurements.Counters, measurements.Events);
         var disk = Started(new DiskGauge(liveOptions, time, logger));
         var writer = new MessageWriter(store, Replication.Writes, liveOptions, measurements, disk, time, logger);
-        var levels = new DelayLevels(options.Store.DelayLevelsMs);
+        var levels = options.Store.DelayLevelsMs;
         var handedOver = TimerCheckpoint.Read(options.ConfigDirectory, device)?.ToProgress() ?? TimerProgress.None;
         var progress = new TimerProgressLog(store, writer, address, handedOver, time, logger);
         var delivery = new TimerDelivery(store, writer, counters, events, options.Rules, time, logger);

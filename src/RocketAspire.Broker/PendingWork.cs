@@ -30,7 +30,7 @@ internal sealed class PendingWork(
     /// <summary>How long a transaction is left to its producer before the broker asks about it.</summary>
     public TimeSpan TransactionTimeout => context.LiveOptions.Current.TransactionTimeOut;
 
-    public long DelayMs(int level) => new DelayLevels(context.LiveOptions.Current.Store.DelayLevelsMs).DelayMs(level);
+    public long DelayMs(int level) => context.LiveOptions.Current.Store.DelayLevelsMs[level - 1];
 
     /// <summary>Delivers the delayed, timed and popped messages that are due. It never completes when the broker stops first.</summary>
     public async Task DeliverDueAsync()

@@ -15,4 +15,9 @@ public sealed class RocketMQSettingException(string message, int exitCode = Rock
     /// code helps neither.
     /// </summary>
     public override string ToString() => Message;
+
+    internal static RocketMQSettingException OfMachine(string message) => new(message, Machine);
+
+    internal static RocketMQSettingException OfMachine(string what, Exception cause) =>
+        OfMachine($"{what}: {cause.Message.ReplaceLineEndings(" ")}");
 }

@@ -68,13 +68,14 @@ internal sealed class FaultCommands(FaultSeams seams)
             "clock" => Clock(new Fields(command, "offsetMs")),
             "messages" => Messages(new Fields(command, "duplicatePercent", "reorderPercent")),
             "answers" => Answers(new Fields(command, "holdTopic")),
-            "status" => static () => { }
-            ,
+            "status" => ChangeNothing,
             _ => throw new FormatException(
                 $"there is no command '{command.Name}'; "
                 + "there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, answers, status"
             ),
         };
+
+    private static void ChangeNothing() { }
 
     private Action Isolate(Fields fields)
     {

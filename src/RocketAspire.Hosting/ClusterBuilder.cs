@@ -42,8 +42,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     // Each with its place among the plan's settings, because a later setting wins.
     private readonly List<(int Place, string Key, ParameterResource Value, string? Broker)> _parameterSettings = [];
 
-    // Nothing of a cluster that is written down starts here: its nodes are placed when that is done.
-    private RocketMQSettings _settings;
     private RocketMQSettingException? _settingsProblem;
     private RocketMQSettingException? _engineProblem;
     private ClusterPlan _plan;
@@ -60,25 +58,25 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         _late = new LateSettings(app, cluster.Resource);
         var request = new ClusterRequest(new());
         Try(() => request = ReadRequest());
-        (_settings, _sharesDataPath, HasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
+        (Settings, _sharesDataPath, HasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
         Publisher = new(cluster, this);
-        if (request.MayPublish) Try(() => Publisher.Switch = PublishRequest.From(_settings));
+        if (request.MayPublish) Try(() => Publisher.Switch = PublishRequest.From(Settings));
         // A wrong setting must not turn a wish to publish into a run, for whose end a pipeline would wait.
         var isPublished = Publisher.Switch is not null
             || (_settingsProblem is not null && ClusterRequest.AsksToPublish(app, cluster.Resource));
         Runs = !isPublished && !app.ExecutionContext.IsPublishMode;
-        Engine = NodeEngine.Create(app, _settings with { Engine = ClusterEngine.Embedded });
+        Engine = NodeEngine.Create(app, Settings with { Engine = ClusterEngine.Embedded });
         if (Runs) ChooseEngine();
-        _ports = new ClusterPorts(app, _settings, request.HasOwnPorts);
+        _ports = new ClusterPorts(app, Settings, request.HasOwnPorts);
         _console = new WebConsole(cluster, () => _ports.Offset);
-        _plan = Named(_settings.Topology ?? ClusterPlan.DefaultTopology);
+        _plan = Named(Settings.Topology ?? ClusterPlan.DefaultTopology);
     }
 
     public NodeEngine Engine { get; private set; }
 
     public ClusterPublisher Publisher { get; }
 
-    public RocketMQSettings Settings => _settings;
+    public RocketMQSettings Settings { get; private set; }
 
     /// <inheritdoc cref="ClusterRequest.HasOwnPorts"/>
     public bool HasOwnPorts { get; }
@@ -86,20 +84,15 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>The cluster's topology without the settings that administrators changed; null while the plan can't work.</summary>
     public ClusterTopology? Planned { get; private set; }
 
-    /// <summary>False when the cluster is to be published.</summary>
+    /// <summary>False when the cluster is to be published. Nothing of it starts then, and publishing places its nodes.</summary>
     public bool Runs { get; }
 
     public string Name => _cluster.Resource.Name;
 
-    public string? TopicsPath => _settings.TopicsPath;
-
     /// <summary>The keys of the broker settings whose values come from secret parameters.</summary>
     public IEnumerable<string> SecretSettings => _plan.SecretSettings;
 
-    public TimeSpan ReadyLimit => _settings.ReadyLimit ?? Engine.ReadyLimit;
-
-    /// <summary>Whether the user wants the doctor's examination and nothing else.</summary>
-    public bool IsForDoctor => _settings.Doctor;
+    public TimeSpan ReadyLimit => Settings.ReadyLimit ?? Engine.ReadyLimit;
 
     /// <summary>What keeps the cluster as it is planned from starting; null when nothing does.</summary>
     public RocketMQSettingException? Problem
@@ -122,9 +115,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <inheritdoc cref="ClusterPorts.IsDisplaced"/>
     public bool IsDisplaced => _ports.IsDisplaced;
 
-    public bool WantsProxyRemoting => _settings.ProxyRemoting ?? _wantsProxyRemoting;
+    public bool WantsProxyRemoting => Settings.ProxyRemoting ?? _wantsProxyRemoting;
 
-    public ClusterPlan Finished => _plan.With(_settings) with
+    public ClusterPlan Finished => _plan.With(Settings) with
     {
         IsDataTemporary = Runs && _cluster.Resource.IsDataTemporary,
         Topics = [.. _cluster.Resource.Declared.OfType<RocketMQTopicResource>().Select(static topic => topic.Declaration)],
@@ -176,7 +169,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         // The tag of RunAsContainer wins over the pinned release, in whichever order they come.
         _chosen.RemoveAll(one => one.Shown == call && call == PublishChoices.ReleaseCall);
         _chosen.InsertRange(call == PublishChoices.ReleaseCall ? 0 : _chosen.Count, chosen);
-        Try(() => _settings = ReadRequest().Settings);
+        Try(() => Settings = ReadRequest().Settings);
         ChooseEngine();
         Plan();
     }
@@ -200,14 +193,14 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         if (ClusterPlan.Named(name, "") is null)
             throw new RocketMQSettingException($"WithTopology: '{name}' is not allowed; allowed: {string.Join(", ", ClusterPlan.Names)}");
-        if (_settings.Topology is null) Change(before => Named(name) with { Settings = before.Settings });
+        if (Settings.Topology is null) Change(before => Named(name) with { Settings = before.Settings });
     });
 
     public void UseGroups(Func<ImmutableArray<BrokerGroup>, ImmutableArray<BrokerGroup>> change)
     {
         var (before, isFirst) = (_hasOwnGroups ? _plan.Groups : [], !_hasOwnGroups);
         _hasOwnGroups = true;
-        if (_settings.Topology is not { } named)
+        if (Settings.Topology is not { } named)
             Change(plan => plan with { Groups = change(before) });
         else if (isFirst)
             _cluster.Resource.Notices.Say($"{Name}: the topology {named} of the settings replaces the broker groups of the AppHost");
@@ -218,7 +211,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseDataPath(string path, string? volume = null)
     {
         Publisher.Choices.AddOfRuns(volume is null ? "WithDataPath or WithDataBindMount" : "WithDataVolume", []);
-        if (_settings.DataPath is not null || _settings.HasTemporaryData || !Runs) return;
+        if (Settings.DataPath is not null || Settings.HasTemporaryData || !Runs) return;
         Try(() =>
         {
             var (cluster, folder) = (_cluster.Resource, DataFolder.Open(path, _app.AppHostAssembly));
@@ -233,14 +226,14 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         (_wantsProxyRemoting, _proxyRemotingPort) = (true, port);
         if (port is not null) Publisher.Choices.AddOfRuns("the port of WithProxyRemoting", []);
-        if (Runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
+        if (Runs && Settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(Settings))
             _cluster.Resource.Notices.Warn($"{Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
         Plan();
     }
 
     public void AddSample(Action<int> add)
     {
-        if (_settings is not { Sample: true, Doctor: false } || !Runs) return;
+        if (Settings is not { Sample: true, Doctor: false } || !Runs) return;
         add(SamplePorts.First());
         foreach (var service in _app.Resources.OfType<ProjectResource>())
             OnDemandBuilds.BuildBeforeStart(_cluster, service, service.GetProjectMetadata().ProjectPath, service.Name);
@@ -273,7 +266,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         var cluster = _cluster.Resource;
         var hasContainer = ServiceConnections.ServicesOf(_app, cluster).Exists(service => ContainerClients.MissesBrokers(service, cluster));
         if (hasContainer) Engine.ServeContainers(cluster);
-        var needsProxy = hasContainer && !_wantsProxyRemoting && _settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(_settings);
+        var needsProxy = hasContainer && !_wantsProxyRemoting && Settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(Settings);
         if (needsProxy) (_wantsProxyRemoting, _proxyRemotingPort) = (true, ProxyRemotingPort.Free(BindAddress));
         var hasLateValues = cluster.Accounts is not null || _parameterSettings.Count > 0;
         if (cluster.Existing is null && (needsProxy || hasLateValues))
@@ -313,7 +306,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private IEnumerable<string> CallsWithoutEffect()
     {
         if (_cluster.Resource.Existing is not null || Problem is not null) yield break;
-        var engine = _settings.Engine;
+        var engine = Settings.Engine;
         foreach (var setting in SettingsReader.Latest(_chosen).Where(static one => one.Value == "true"))
         {
             var lacksProxy = setting.Name == ClusterOptions.Proxy.Name && engine == ClusterEngine.Distribution;
@@ -325,14 +318,14 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     private ClusterPlan Named(string topology) => ClusterPlan.Named(topology, Name + "-cluster")!;
 
-    private IEnumerable<int> SamplePortsAt(int offset) => _settings.Sample ? Enumerable.Range(FirstSamplePort + offset, 3) : [];
+    private IEnumerable<int> SamplePortsAt(int offset) => Settings.Sample ? Enumerable.Range(FirstSamplePort + offset, 3) : [];
 
     private Placement PlacementAt(int offset) => Engine.Placement(offset, _cluster.Resource.DataPath);
 
     private void OpenDataFolder()
     {
         var cluster = _cluster.Resource;
-        if (_settings.DataPath is { } path && _settingsProblem is null)
+        if (Settings.DataPath is { } path && _settingsProblem is null)
         {
             var isFirst = !_app.Resources.OfType<RocketMQClusterResource>().Any(other => other != cluster && Of(other)._sharesDataPath);
             var folder = isFirst || !_sharesDataPath ? path : Path.Combine(path, "clusters", Name);
@@ -349,7 +342,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         try
         {
-            (Engine, _engineProblem) = (Engine.For(_settings, _distributionHome, _cluster.Resource), null);
+            (Engine, _engineProblem) = (Engine.For(Settings, _distributionHome, _cluster.Resource), null);
         }
         catch (RocketMQSettingException e)
         {
@@ -380,14 +373,14 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             Engine.Leave(_cluster.Resource);
             (Planned, _cluster.Resource.Topology, _cluster.Resource.Nodes) = (null, null, []);
             var isByCall = _chosen.Exists(static one => one.Name == ClusterOptions.Proxy.Name && one.Value == "true");
-            _problems = [.. Finished.DeclarationProblems(), .. ProxyClients.Problems(_cluster.Resource.Existing!, _settings, isByCall)];
+            _problems = [.. Finished.DeclarationProblems(), .. ProxyClients.Problems(_cluster.Resource.Existing!, Settings, isByCall)];
         }
         else
         {
             PlanNodes();
         }
 
-        _console.Follow(_settings is { Console: true, Doctor: false }, besideDashboard: !isExisting && Engine.HasDashboard);
+        _console.Follow(Settings is { Console: true, Doctor: false }, besideDashboard: !isExisting && Engine.HasDashboard);
     }
 
     private void PlanNodes()
@@ -408,5 +401,5 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private bool IsFree(int offset, ClusterTopology there) =>
         PortCheck.AllFree(there, BindAddress)
         && PortCheck.FirstTaken(SamplePortsAt(offset)) is null
-        && (Engine.HasDashboard || WebConsole.IsFree(_settings, offset));
+        && (Engine.HasDashboard || WebConsole.IsFree(Settings, offset));
 }

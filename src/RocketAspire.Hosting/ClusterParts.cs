@@ -1,3 +1,4 @@
+using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
@@ -21,7 +22,8 @@ internal sealed class ClusterParts : IDisposable
         Probes = new(cluster, services);
         Faults = new(cluster, services);
         States = new(cluster, services, () => Life.MayRun);
-        Display = new(cluster, services);
+        var display = new ClusterDisplay(cluster, services.GetRequiredService<ResourceNotificationService>());
+        Display = new(services, $"the display of {cluster.Name}", display.ShowAllAsync);
     }
 
     // These prepare the start of a node.
@@ -39,7 +41,7 @@ internal sealed class ClusterParts : IDisposable
     // These read the nodes' states, and publish to Aspire.
     public ClusterStates States { get; }
 
-    public ClusterDisplay Display { get; }
+    public PassLoop Display { get; }
 
     public static ClusterParts Of(IServiceProvider services, RocketMQClusterResource cluster) =>
         services.GetRequiredKeyedService<ClusterParts>(cluster);
@@ -57,7 +59,7 @@ internal sealed class ClusterParts : IDisposable
     public async Task ShowAsync(CancellationToken cancellationToken)
     {
         await States.UpdateAsync(cancellationToken).ConfigureAwait(false);
-        await Display.UpdateAsync(cancellationToken).ConfigureAwait(false);
+        await Display.PassAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Call it when all nodes have stopped.</summary>

@@ -146,7 +146,7 @@ internal sealed class ClusterStart
         if (!_isFirst) return;
         StandaloneHost.Start(_app, services, () => caretaker.AllEndedUnreported);
         HostReporter.Start(_app, services);
-        ClusterDoctor.Start(e.Model, services, _plan.IsForDoctor);
+        ClusterDoctor.Start(e.Model, services, _plan.Settings.Doctor);
     }
 
     /// <summary>Until this event, other handlers may change the model, which the loops read.</summary>
@@ -154,7 +154,7 @@ internal sealed class ClusterStart
     {
         var parts = ClusterParts.Of(e.Services, _cluster);
         parts.States.Start();
-        parts.Display.Start();
+        parts.Display.Start(_cluster);
         parts.Faults.Start();
         return parts.Life.InitializeAsync(cancellationToken);
     }

@@ -42,7 +42,7 @@ public static class RocketMQBuilderExtensions
         // Aspire calls its control plane and health checks over HTTP. The dashboard and the services inherit the variables.
         LoopbackBypass.Apply();
         var cluster = ClusterBuilder.Add(builder, name);
-        return ClusterBuilder.Of(cluster).TopicsPath is { } path
+        return ClusterBuilder.Of(cluster).Settings.TopicsPath is { } path
             ? RocketMQTopicsFileExtensions.Load(cluster, DataFolder.Resolve(path, builder.AppHostAssembly), path)
             : cluster;
     }

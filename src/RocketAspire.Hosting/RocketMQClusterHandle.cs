@@ -263,13 +263,9 @@ public sealed class RocketMQClusterHandle
     /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
     /// <exception cref="InvalidOperationException">A broker keeps its retries in RocksDB, where no request shows them.</exception>
     /// <exception cref="TimeoutException">The group didn't finish in time. The exception describes group, services and nodes.</exception>
-    public async Task WaitUntilConsumedAsync(
-        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (waits.ConfigureAwait(false))
-            await waits.Messages.UntilConsumedAsync(Named(topic), Named(group), timeout, cancellationToken).ConfigureAwait(false);
-    }
+    public Task WaitUntilConsumedAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        UseAsync(waits => waits.Messages.UntilConsumedAsync(Named(topic), Named(group), timeout, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Waits until a consumer group's offsets on each master and replica have reached the topic's present end. The group then keeps its
@@ -277,13 +273,9 @@ public sealed class RocketMQClusterHandle
     /// </summary>
     /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
     /// <exception cref="TimeoutException">A broker lacks the offsets or doesn't answer. The exception names it.</exception>
-    public async Task WaitUntilOffsetsReplicatedAsync(
-        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (waits.ConfigureAwait(false))
-            await waits.UntilOffsetsReplicatedAsync(Named(topic), Named(group), timeout, cancellationToken).ConfigureAwait(false);
-    }
+    public Task WaitUntilOffsetsReplicatedAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        UseAsync(waits => waits.UntilOffsetsReplicatedAsync(Named(topic), Named(group), timeout, cancellationToken), cancellationToken);
 
     /// <summary>Shuts all nodes down gracefully, the brokers before the name servers. The nodes keep their data.</summary>
     /// <exception cref="InvalidOperationException">
@@ -367,6 +359,12 @@ public sealed class RocketMQClusterHandle
         await Parts.ShowAsync(cancellationToken).ConfigureAwait(false);
 
         string Reason() => _readiness.ProblemsOf(concerned) ?? ProblemOfDeclarations() ?? "its nodes are well";
+    }
+
+    internal async Task UseAsync(Func<ClusterWaits, Task> use, CancellationToken cancellationToken)
+    {
+        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
+        await using (waits.ConfigureAwait(false)) await use(waits).ConfigureAwait(false);
     }
 
     /// <summary>Connects to the cluster for one call, once the cluster has started.</summary>

@@ -42,16 +42,4 @@ internal sealed record PlacedCluster(ClusterTopology Topology, string Folder, ID
     public static ClusterTopology InBlock(ClusterPlan plan, int firstPort, string folder, ImitatedRelease? release = null) =>
         TopologyPlanner.Place(plan, new BlockPlacement(firstPort, folder, release), out var problems)
         ?? throw new RocketMQSettingException(problems[0]);
-
-    /// <summary>Adds settings to the file of each name server; a plan has settings for brokers only.</summary>
-    public PlacedCluster WithNameServerSettings(IEnumerable<KeyValuePair<string, string>> settings)
-    {
-        var nodes = Topology.NameServers.Select(
-            node => new NameServerNode(node.Name, node.Host, settings.Aggregate(node.Conf, static (file, s) => file.With(s.Key, s.Value))));
-        return this with { Topology = Topology with { NameServers = [.. nodes] } };
-    }
-
-    /// <summary>Without an address that moves with a group's leader, clients find the leader at its own address, as with Apache.</summary>
-    public PlacedCluster WithoutLeaderAddress() =>
-        this with { Topology = Topology with { Brokers = [.. Topology.Brokers.Select(static node => node with { LeaderPort = null })] } };
 }

@@ -35,7 +35,7 @@ internal sealed class ProcessCluster(PlacedCluster placed, ProcessOptions option
     private protected override ClusterProbes OpenProbes()
     {
         var account = _client.Credentials is null ? ProbeAccount.Of(Topology, Folder) : null;
-        var tls = _client.Tls ?? ProbeTls.Of(Topology);
+        var tls = _client.Tls ?? ProbeConnection.TlsOf(Topology);
         return new(Topology, ProbeConnection.To(Topology, _client.Credentials ?? account?.Credentials, TimeProvider.System, tls), account);
     }
 }

@@ -46,9 +46,9 @@ internal static class MessageFinder
 
     /// <summary>Reads a queue from an offset on. When the broker has deleted that message, reading begins with the oldest one.</summary>
     public static async IAsyncEnumerable<MessageRecord> ReadQueueAsync(
-        OperationContext call, string broker, (string Topic, int Id) queue, long offset, int batch, string group = GroupNames.Tools)
+        OperationContext call, string broker, (string Topic, int Id) queue, long offset, int batch)
     {
-        for (var puller = new MessagePuller(call.Connection, group); ;)
+        for (var puller = new MessagePuller(call.Connection, GroupNames.Tools); ;)
         {
             var pulled = await puller.PullAsync(broker, queue.Topic, queue.Id, offset, batch, cancellationToken: call.Token)
                 .ConfigureAwait(false);

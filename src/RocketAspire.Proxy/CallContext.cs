@@ -10,6 +10,7 @@ internal sealed class CallContext(ServerCallContext call, CancellationToken stop
     private static readonly Version KindsSince = new(5, 2, 1);
 
     private readonly HttpContext _http = call.GetHttpContext();
+    private readonly DateTime _deadline = call.Deadline;
 
     /// <summary>Empty when the client sent none.</summary>
     public string ClientId { get; } = Header(call.GetHttpContext(), "x-mq-client-id") ?? "";
@@ -46,12 +47,6 @@ internal sealed class CallContext(ServerCallContext call, CancellationToken stop
     /// <summary>The header that is signed; null: none.</summary>
     public string? DateTime => Header(_http, "x-mq-date-time");
 
-    /// <summary>When the client stops waiting; null for never.</summary>
-    public DateTimeOffset? Deadline { get; } =
-        call.Deadline == System.DateTime.MaxValue
-            ? null
-            : new DateTimeOffset(System.DateTime.SpecifyKind(call.Deadline, DateTimeKind.Utc));
-
     /// <summary>Cancelled when the client is gone or its deadline is over, so that no answer is needed.</summary>
     public CancellationToken Gone { get; } = call.CancellationToken;
 
@@ -65,7 +60,7 @@ internal sealed class CallContext(ServerCallContext call, CancellationToken stop
 
     /// <summary>Milliseconds until the deadline; null: there is none.</summary>
     /// <remarks>gRPC computes the deadline by the system's clock, also when a test has set the proxy's clock ahead.</remarks>
-    public long? RemainingMs => Deadline is { } deadline ? (long)(deadline - DateTimeOffset.UtcNow).TotalMilliseconds : null;
+    public long? RemainingMs => _deadline == System.DateTime.MaxValue ? null : (long)(_deadline - System.DateTime.UtcNow).TotalMilliseconds;
 
     /// <summary>The last one counts, as in gRPC.</summary>
     private static string? Header(HttpContext http, string name) =>

@@ -64,16 +64,15 @@ internal sealed class EmbeddedProxy(
         var lite = new SyncLiteSubscriptionCall(cluster, clients);
         var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection, AdminScope.OfService));
         var gate = new AccessGate(rules, logger);
-        var newTopics = new NewTopics(cluster);
         var calls = new GrpcCalls(
             new RouteCalls(cluster, options, logger),
-            new SendMessageCall(cluster, newTopics, clients, heartbeats, transactions, options, logger),
+            new SendMessageCall(cluster, clients, heartbeats, transactions, options, logger),
             new ReceiveMessageCall(cluster, clients, popped, renewal, new Arrivals(cluster, options), options, logger),
             new ReceiptCalls(popped, renewal, options),
             new EndTransactionCall(cluster, transactions, options, logger),
             new RecallMessageCall(cluster),
             new PresenceCalls(clients, lite),
-            new TelemetryCall(cluster, clients, heartbeats, new NewGroups(cluster, newTopics), gate, questions, options),
+            new TelemetryCall(cluster, clients, heartbeats, new NewGroups(cluster), gate, questions, options),
             lite
         );
         var host = CreateHost(options, loggerFactory, tls, new(calls, gate, metrics, new CallTraces(options), logger, stopping.Token));

@@ -92,13 +92,9 @@ internal sealed class MessagingCalls(
         {
             throw Stops();
         }
-        catch (Exception e) when (IsExpected(e, call))
-        {
-            wrong = Statuses.Of(e);
-        }
         catch (Exception e)
         {
-            wrong = Failed(context, e);
+            wrong = Failed(context, call, e);
         }
 
         if (wrong is null) return;
@@ -145,13 +141,9 @@ internal sealed class MessagingCalls(
         {
             throw Stops();
         }
-        catch (Exception e) when (IsExpected(e, call))
-        {
-            response = Statuses.Answer<T>(Statuses.Of(e));
-        }
         catch (Exception e)
         {
-            response = Statuses.Answer<T>(Failed(context, e));
+            response = Statuses.Answer<T>(Failed(context, call, e));
         }
 
         if (began != 0) metrics.End(began, context.Method[(context.Method.LastIndexOf('/') + 1)..], response);
@@ -170,8 +162,9 @@ internal sealed class MessagingCalls(
     /// <summary>The error that makes gRPC clients try another proxy, or this one after its restart.</summary>
     private static RpcException Stops() => new(new Grpc.Core.Status(StatusCode.Unavailable, "the proxy stops"));
 
-    private Status Failed(ServerCallContext context, Exception e)
+    private Status Failed(ServerCallContext context, CallContext call, Exception e)
     {
+        if (IsExpected(e, call)) return Statuses.Of(e);
         Log.CallFailed(logger, context.Method, e.Message.ReplaceLineEndings(" "), e);
         return Statuses.Of(Code.InternalServerError, $"{e.GetType().Name}: {e.Message.ReplaceLineEndings(" ")}");
     }

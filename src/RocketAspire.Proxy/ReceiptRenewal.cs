@@ -37,18 +37,12 @@ internal sealed class ReceiptRenewal(
 
     private readonly record struct Key(string ClientId, string Group, string MessageId, string Handle);
 
-    private sealed class Entry(string topic, ReceiptHandle handle, int reconsumeTimes, long since)
+    private sealed record Entry(string Topic, ReceiptHandle First, int ReconsumeTimes, long Since)
     {
-        public string Topic => topic;
-
-        public int ReconsumeTimes => reconsumeTimes;
-
-        public long Since => since;
-
         /// <summary>Serializes changes of the members below.</summary>
         public SemaphoreSlim Turn { get; } = new(1, 1);
 
-        public ReceiptHandle Current { get; set; } = handle;
+        public ReceiptHandle Current { get; set; } = First;
 
         public int Renewals { get; set; }
 

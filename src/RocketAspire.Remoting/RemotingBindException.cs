@@ -6,7 +6,5 @@ namespace RocketAspire.Remoting;
 internal sealed class RemotingBindException(IPEndPoint endpoint, string reason, Exception? inner = null)
     : Exception($"can't listen on {endpoint}: {reason}", inner)
 {
-    public IPEndPoint Endpoint { get; } = endpoint;
-
     public string Reason { get; } = reason;
 }

@@ -57,9 +57,6 @@ public sealed class RocketMQTestBroker
     /// </summary>
     internal string? BootId { get; private set; }
 
-    /// <summary>Whether a slave has received a new topic from its master.</summary>
-    internal bool Knows(string topic) => Node?.Tables.Topics.Find(topic) is not null;
-
     /// <summary>
     /// Starts the broker with its previous address and data, and waits until it has registered with the name server. It does nothing if the
     /// broker is running.

@@ -168,8 +168,8 @@ public sealed class HostileFramesTests
                 if (count == buffer.Length) Array.Resize(ref buffer, buffer.Length * 2);
                 var read = await socket.ReceiveAsync(buffer.AsMemory(count), CancellationToken.None);
                 if (read == 0) return;
-                var rest = (ReadOnlySpan<byte>)buffer.AsSpan(0, count + read);
-                while (RemotingFrame.TryRead(ref rest, out var command))
+                var rest = new ReadOnlyMemory<byte>(buffer, 0, count + read);
+                while (RemotingFrame.TryReadInPlace(ref rest, RemotingFrame.MaxLength, out var command))
                 {
                     if (command.IsResponse && command.Opaque == HostileFrames.MarkerOpaque) answered.TrySetResult();
                 }

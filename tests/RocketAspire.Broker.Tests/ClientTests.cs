@@ -95,7 +95,7 @@ public sealed class ClientTests : BrokerTest
         );
 
         response = await Broker.InvokeAsync(RequestCode.GetProducerConnectionList, new GetProducerConnectionListRequestHeader("producers"));
-        Assert.Equal("c1", Assert.Single(ProducerConnections.Decode(response.Body.Span).Connections).ClientId);
+        Assert.Equal("c1", Assert.Single(FastJson.Parse(response.Body.Span)["connectionSet"].AsList(ClientConnection.Read)).ClientId);
     }
 
     [Fact]

@@ -151,8 +151,8 @@ public sealed class CombinedSendTests
         {
             length += await stream.ReadAsync(received.AsMemory(length), Ct).AsTask().WaitAsync(TestBroker.Long, Ct);
             answers.Clear();
-            var rest = new ReadOnlySpan<byte>(received, 0, length);
-            while (RemotingFrame.TryRead(ref rest, out var answer)) answers.Add(answer);
+            var rest = new ReadOnlyMemory<byte>(received, 0, length);
+            while (RemotingFrame.TryReadInPlace(ref rest, RemotingFrame.MaxLength, out var answer)) answers.Add(answer);
         }
 
         return answers;

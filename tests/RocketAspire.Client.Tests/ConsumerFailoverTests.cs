@@ -79,10 +79,10 @@ public sealed class ConsumerFailoverTests
             RequestCode.InvokeBrokerToGetConsumerStatus, new GetConsumerStatusRequestHeader(topic, options.Group, null).ToExtFields()));
         Assert.Equal(2, Assert.Single(status.Clients, client => client.Key == id).Value.Single().Value);
 
-        var direct = ConsumeMessageDirectlyResult.Decode(await AskAsync(
+        var direct = FastJson.Parse(await AskAsync(
             RequestCode.ConsumeMessageDirectly,
             new ConsumeMessageDirectlyRequestHeader(options.Group, id, first.OffsetMessageId, null).ToExtFields()));
-        Assert.Equal(("CR_SUCCESS", 3), (direct.ConsumeResult, received.Count));
+        Assert.Equal(("CR_SUCCESS", 3), (direct["consumeResult"].AsString(), received.Count));
 
         await AskAsync(RequestCode.InvokeBrokerToResetOffset, new ResetOffsetRequestHeader(topic, options.Group, 0, true).ToExtFields());
         await received.HasAsync(5);

@@ -39,7 +39,7 @@ public sealed class ConsumerFaultTests : OnScriptedCluster
         Assert.Equal(ResponseCode.Success, other.Code);
         Assert.False(direct.IsCompleted);
         open.Set();
-        Assert.Equal("CR_SUCCESS", ConsumeMessageDirectlyResult.Decode((await direct).Body.Span).ConsumeResult);
+        Assert.Equal("CR_SUCCESS", FastJson.Parse((await direct).Body.Span)["consumeResult"].AsString());
     }
 
     [Fact]

@@ -85,9 +85,9 @@ public sealed class RouteShapeTests
             RequestCode.GetBrokerMemberGroup,
             new() { { "clusterName", Cluster.Name }, { "brokerName", "broker-a" } }
         );
-        var members = BrokerMemberGroup.Decode(answer.Body.Span);
+        var members = BrokerMemberGroup.ReadAddresses(FastJson.Parse(answer.Body.Span)["brokerMemberGroup"]["brokerAddrs"]);
 
-        Assert.Equal([new(0, MasterA), new(1, "127.0.0.1:11911")], members.BrokerAddrs);
+        Assert.Equal([new(0, MasterA), new(1, "127.0.0.1:11911")], members);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ internal sealed class TestCluster : IAsyncDisposable
         _folder = new RunFolder("rocketaspire-cluster-");
         var placed = PlacedCluster.InFreeBlock(plan with { Settings = [TestPlans.LongSlaveTimeout, .. setup.Settings] }, _folder.Path);
         _processes = new ProcessCluster(
-            placed.WithNameServerSettings(setup.NameServerSettings),
+            WithNameServerSettings(placed, setup.NameServerSettings),
             ProcessClusters.BuiltServer with { Credentials = setup.Credentials, Tls = setup.Tls });
         Client = new RocketMQClientOptions
         {
@@ -156,5 +156,13 @@ internal sealed class TestCluster : IAsyncDisposable
         var own = Directory.CreateDirectory(Path.Combine(folder, Path.GetFileName(_folder.Path)));
         foreach (var node in _processes.Nodes.Where(static n => File.Exists(n.LogFile)))
             File.Copy(node.LogFile, Path.Combine(own.FullName, node.Name + ".log"));
+    }
+
+    /// <summary>Adds settings to the file of each name server; a plan has settings for brokers only.</summary>
+    private static PlacedCluster WithNameServerSettings(PlacedCluster placed, IEnumerable<KeyValuePair<string, string>> settings)
+    {
+        var nodes = placed.Topology.NameServers.Select(
+            node => new NameServerNode(node.Name, node.Host, settings.Aggregate(node.Conf, static (file, s) => file.With(s.Key, s.Value))));
+        return placed with { Topology = placed.Topology with { NameServers = [.. nodes] } };
     }
 }

@@ -34,8 +34,8 @@ public sealed class ShortcutTests
 
                 var frame = new ArrayBufferWriter<byte>();
                 new RemotingFrameWriter().Write(frame, new() { ExtFields = fields, Remark = "中", SerializeType = SerializeType.RocketMQ });
-                var bytes = frame.WrittenSpan;
-                Assert.True(RemotingFrame.TryRead(ref bytes, out var read));
+                var bytes = frame.WrittenMemory;
+                Assert.True(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var read));
                 Assert.Equal(expected, read.ExtFields.ToDictionary());
                 Assert.Equal("中", read.Remark);
             },

@@ -97,7 +97,7 @@ public sealed class ConsumerViewTests(SharedCluster shared) : IClassFixture<Shar
                 },
                 Ct
             );
-            Assert.Equal(expected, (await trying).ConsumeResult);
+            Assert.Equal(expected, await trying);
         }
 
         // The proxy never sent a request with this nonce.
@@ -122,7 +122,7 @@ public sealed class ConsumerViewTests(SharedCluster shared) : IClassFixture<Shar
         stream.Dispose();
     }
 
-    private async Task<ConsumeMessageDirectlyResult> TryAsync(string group, string client, string broker, SystemProperties message)
+    private async Task<string?> TryAsync(string group, string client, string broker, SystemProperties message)
     {
         var offset = long.Parse(message.ReceiptHandle.Split(' ')[^1], System.Globalization.CultureInfo.InvariantCulture);
         var id = MessageId.Create(System.Net.IPEndPoint.Parse(broker), offset);
@@ -132,7 +132,7 @@ public sealed class ConsumerViewTests(SharedCluster shared) : IClassFixture<Shar
         );
         var answer = await _cluster.Connection.AskAsync(broker, request, Ct, TimeSpan.FromSeconds(15));
         Assert.True(answer.Code == ResponseCode.Success, answer.Remark);
-        return ConsumeMessageDirectlyResult.Decode(answer.Body.Span);
+        return FastJson.Parse(answer.Body.Span)["consumeResult"].AsString();
     }
 
     private static async Task<TelemetryCommand> NextAsync(AsyncDuplexStreamingCall<TelemetryCommand, TelemetryCommand> stream)

@@ -46,9 +46,9 @@ public sealed class CombinedWorkTests
             Assert.Equal(0, wire.Length);
         }
 
-        var sent = new ReadOnlySpan<byte>(wire.ToArray());
+        var sent = new ReadOnlyMemory<byte>(wire.ToArray());
         var opaques = new List<int>();
-        while (RemotingFrame.TryRead(ref sent, out var command)) opaques.Add(command.Opaque);
+        while (RemotingFrame.TryReadInPlace(ref sent, RemotingFrame.MaxLength, out var command)) opaques.Add(command.Opaque);
         Assert.Equal([1, 2], opaques);
 
         var inScopes = wire.Length;
@@ -99,8 +99,8 @@ public sealed class CombinedWorkTests
         {
             length += await peer.GetStream().ReadAsync(received.AsMemory(length), Ct).AsTask().WaitAsync(Loopback.Long, Ct);
             answers.Clear();
-            var rest = new ReadOnlySpan<byte>(received, 0, length);
-            while (RemotingFrame.TryRead(ref rest, out var answer)) answers.Add(answer);
+            var rest = new ReadOnlyMemory<byte>(received, 0, length);
+            while (RemotingFrame.TryReadInPlace(ref rest, RemotingFrame.MaxLength, out var answer)) answers.Add(answer);
         }
 
         return [.. answers.OrderBy(static answer => answer.Opaque).Select(static answer => Encoding.UTF8.GetString(answer.Body.Span))];

@@ -276,7 +276,6 @@ public sealed class EndOfConnectionTests
 
         var holder = OperatingSystem.IsLinux() ? $" by process {Environment.ProcessId} (" : "";
         Assert.StartsWith($"can't listen on {loop.Address}: the address is in use{holder}", e.Message);
-        Assert.Equal(loop.Endpoint, e.Endpoint);
     }
 
     [Fact]

@@ -292,8 +292,8 @@ public sealed class HostilePeerTests
         var frame = new byte[4 + System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(prefix)];
         prefix.CopyTo(frame, 0);
         await FillAsync(socket, frame.AsMemory(4));
-        var bytes = new ReadOnlySpan<byte>(frame);
-        Assert.True(RemotingFrame.TryRead(ref bytes, out var command));
+        var bytes = new ReadOnlyMemory<byte>(frame);
+        Assert.True(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var command));
         return command;
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store.Devices;
+using RocketAspire.Store.Log;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
 
@@ -147,4 +148,8 @@ internal static class StoreTesting
         };
         return open;
     }
+
+    /// <summary>The term that the byte at <paramref name="physicalOffset"/> belongs to; 0 before the first marker.</summary>
+    public static int TermAt(this TermTable terms, long physicalOffset) =>
+        terms.Entries.LastOrDefault(entry => entry.StartOffset <= physicalOffset).Term;
 }

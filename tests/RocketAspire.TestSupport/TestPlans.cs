@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
+using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.TestSupport;
@@ -25,4 +26,11 @@ public static class TestPlans
     };
 
     internal static BrokerGroup Master(string name) => new MasterSlaveGroup(name, 0, Replication.Async);
+
+    /// <summary>Without an address that moves with a group's leader, clients find the leader at its own address, as with Apache.</summary>
+    internal static PlacedCluster WithoutLeaderAddress(this PlacedCluster placed)
+    {
+        var brokers = placed.Topology.Brokers.Select(static node => node with { LeaderPort = null });
+        return placed with { Topology = placed.Topology with { Brokers = [.. brokers] } };
+    }
 }

@@ -31,7 +31,7 @@ public sealed class TopologyTests
         await using var producer = await Clients.ProducerAsync(server);
         await producer.SendAsync(Clients.Message("orders", "safe"), Ct);
         // An answered message is in the slave's log; the new topic follows a moment later.
-        await Eventually.TrueAsync("the slave knows the topic", () => server.Brokers[1].Knows("orders"));
+        await Eventually.TrueAsync("the slave knows the topic", () => server.Brokers[1].Node?.Tables.Topics.Find("orders") is not null);
 
         await server.Broker.StopAsync();
         var received = new ConcurrentQueue<string>();

@@ -21,55 +21,33 @@ internal sealed record AclV1AccountConfig
 }
 
 /// <summary>A validated account.</summary>
-internal sealed class AclV1Account
+/// <remarks>Its construction throws <see cref="AclV1Exception"/> when something in the account is wrong.</remarks>
+internal sealed class AclV1Account(AclV1AccountConfig config)
 {
     // Apache requires more than 6 characters for both keys.
     private const int KeyMinLength = 6;
 
-    private AclV1Account()
-    {
-    }
+    public string AccessKey { get; } = KeysAreLongEnough(config)
+        ? config.AccessKey!
+        : throw new AclV1Exception(
+            $"the accessKey and the secretKey of account {config.AccessKey ?? "(none)"} must both be longer than {KeyMinLength}");
 
-    public required string AccessKey { get; init; }
+    public string SecretKey { get; } = config.SecretKey!;
 
-    public required string SecretKey { get; init; }
+    public bool Admin { get; } = config.Admin;
 
-    public required bool Admin { get; init; }
+    public AddressRule White { get; } = AddressRule.Parse(config.WhiteRemoteAddress);
 
-    public required AddressRule White { get; init; }
+    public AclV1Permission DefaultTopic { get; } = AclV1Permissions.Parse(config.DefaultTopicPerm);
 
-    public required AclV1Permission DefaultTopic { get; init; }
+    public AclV1Permission DefaultGroup { get; } = AclV1Permissions.Parse(config.DefaultGroupPerm);
 
-    public required AclV1Permission DefaultGroup { get; init; }
+    public IReadOnlyDictionary<string, AclV1Permission> Topics { get; } = Resources("topic", config.TopicPerms);
 
-    public required IReadOnlyDictionary<string, AclV1Permission> Topics { get; init; }
-
-    public required IReadOnlyDictionary<string, AclV1Permission> Groups { get; init; }
+    public IReadOnlyDictionary<string, AclV1Permission> Groups { get; } = Resources("group", config.GroupPerms);
 
     public static bool KeysAreLongEnough(AclV1AccountConfig config) =>
         config.AccessKey is { Length: > KeyMinLength } && config.SecretKey is { Length: > KeyMinLength };
-
-    /// <exception cref="AclV1Exception">Something in it is wrong.</exception>
-    public static AclV1Account From(AclV1AccountConfig config)
-    {
-        if (!KeysAreLongEnough(config))
-        {
-            throw new AclV1Exception(
-                $"the accessKey and the secretKey of account {config.AccessKey ?? "(none)"} must both be longer than {KeyMinLength}"
-            );
-        }
-        return new AclV1Account
-        {
-            AccessKey = config.AccessKey!,
-            SecretKey = config.SecretKey!,
-            Admin = config.Admin,
-            White = AddressRule.Parse(config.WhiteRemoteAddress),
-            DefaultTopic = AclV1Permissions.Parse(config.DefaultTopicPerm),
-            DefaultGroup = AclV1Permissions.Parse(config.DefaultGroupPerm),
-            Topics = Resources("topic", config.TopicPerms),
-            Groups = Resources("group", config.GroupPerms),
-        };
-    }
 
     private static Dictionary<string, AclV1Permission> Resources(string kind, IReadOnlyList<string>? list)
     {

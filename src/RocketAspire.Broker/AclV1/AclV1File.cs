@@ -48,7 +48,7 @@ internal sealed record AclV1File(string Path, IReadOnlyList<AddressRule> White, 
         foreach (var node in AclV1Yaml.Sequence(root, AclV1Yaml.Accounts)?.Children ?? [])
         {
             if (node is not YamlMappingNode account) throw new AclV1Exception("each of the accounts must be a mapping");
-            accounts.Add(AclV1Account.From(AclV1Yaml.ReadAccount(account)));
+            accounts.Add(new AclV1Account(AclV1Yaml.ReadAccount(account)));
         }
 
         return new AclV1File(path, white, accounts, AclV1Yaml.ReadVersion(root));

@@ -19,10 +19,9 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
     /// <summary>UPDATE_AND_CREATE_ACL_CONFIG (50): adds or changes an account in its file.</summary>
     public RemotingCommand PutAccount(RemotingConnection connection, RemotingCommand request, CreateAccessConfigRequestHeader header)
     {
-        if (acl is null) return request.CreateResponse(ResponseCode.UpdateAndCreateAclConfigFailed, NotEnabled);
-        try
+        return Change(request, ResponseCode.UpdateAndCreateAclConfigFailed, store =>
         {
-            acl.Update(new AclV1AccountConfig
+            store.Update(new AclV1AccountConfig
             {
                 AccessKey = header.AccessKey,
                 SecretKey = header.SecretKey,
@@ -33,14 +32,8 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
                 TopicPerms = Split(header.TopicPerms),
                 GroupPerms = Split(header.GroupPerms),
             });
-        }
-        catch (AclV1Exception e)
-        {
-            return request.CreateResponse(ResponseCode.UpdateAndCreateAclConfigFailed, e.Message);
-        }
-
-        AclV1Log.AccountChanged(logger, header.AccessKey, connection.RemoteAddress);
-        return request.CreateResponse(ResponseCode.Success);
+            AclV1Log.AccountChanged(logger, header.AccessKey, connection.RemoteAddress);
+        });
     }
 
     /// <summary>DELETE_ACL_CONFIG (51): takes an account out of its file.</summary>
@@ -48,24 +41,12 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
     {
         if (request.ExtFields["accessKey"] is not { } accessKey)
             return request.CreateResponse(ResponseCode.SystemError, "header field accessKey is missing");
-        if (acl is null) return request.CreateResponse(ResponseCode.DeleteAclConfigFailed, NotEnabled);
-        try
+        return Change(request, ResponseCode.DeleteAclConfigFailed, store =>
         {
-            if (!acl.Delete(accessKey))
-            {
-                return request.CreateResponse(
-                    ResponseCode.DeleteAclConfigFailed,
-                    $"The accesskey[{accessKey}] corresponding to accessConfig has been deleted failed."
-                );
-            }
-        }
-        catch (AclV1Exception e)
-        {
-            return request.CreateResponse(ResponseCode.DeleteAclConfigFailed, e.Message);
-        }
-
-        AclV1Log.AccountChanged(logger, accessKey, connection.RemoteAddress);
-        return request.CreateResponse(ResponseCode.Success);
+            if (!store.Delete(accessKey))
+                throw new AclV1Exception($"The accesskey[{accessKey}] corresponding to accessConfig has been deleted failed.");
+            AclV1Log.AccountChanged(logger, accessKey, connection.RemoteAddress);
+        });
     }
 
     /// <summary>UPDATE_GLOBAL_WHITE_ADDRS_CONFIG (53): whose requests pass without an account.</summary>
@@ -73,24 +54,12 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
     {
         if (request.ExtFields["globalWhiteAddrs"] is not { } text)
             return request.CreateResponse(ResponseCode.SystemError, "header field globalWhiteAddrs is missing");
-        if (acl is null) return request.CreateResponse(ResponseCode.UpdateGlobalWhiteAddrsConfigFailed, NotEnabled);
-        try
+        return Change(request, ResponseCode.UpdateGlobalWhiteAddrsConfigFailed, store =>
         {
-            if (!acl.UpdateWhiteAddresses(Split(text)!, request.ExtFields["aclFileFullPath"]))
-            {
-                return request.CreateResponse(
-                    ResponseCode.UpdateGlobalWhiteAddrsConfigFailed,
-                    $"The globalWhiteAddresses[{text}] has been updated failed."
-                );
-            }
-        }
-        catch (AclV1Exception e)
-        {
-            return request.CreateResponse(ResponseCode.UpdateGlobalWhiteAddrsConfigFailed, e.Message);
-        }
-
-        AclV1Log.WhiteAddressesChanged(logger, connection.RemoteAddress);
-        return request.CreateResponse(ResponseCode.Success);
+            if (!store.UpdateWhiteAddresses(Split(text)!, request.ExtFields["aclFileFullPath"]))
+                throw new AclV1Exception($"The globalWhiteAddresses[{text}] has been updated failed.");
+            AclV1Log.WhiteAddressesChanged(logger, connection.RemoteAddress);
+        });
     }
 
     /// <summary>GET_BROKER_CLUSTER_ACL_INFO (52): how often each file of rules has changed.</summary>
@@ -130,6 +99,20 @@ internal sealed class AclV1Requests(AclV1Store? acl, BrokerAddress address, ILog
         acl is null
             ? request.CreateResponse(ResponseCode.SystemError, NotEnabled)
             : request.CreateResponse(ResponseCode.Success, body: Config(acl.Rules).Encode());
+
+    private RemotingCommand Change(RemotingCommand request, int failureCode, Action<AclV1Store> change)
+    {
+        if (acl is null) return request.CreateResponse(failureCode, NotEnabled);
+        try
+        {
+            change(acl);
+            return request.CreateResponse(ResponseCode.Success);
+        }
+        catch (AclV1Exception e)
+        {
+            return request.CreateResponse(failureCode, e.Message);
+        }
+    }
 
     private static AclConfig Config(AclV1Rules rules) => new(
         [.. rules.Files.SelectMany(static file => file.White).Select(static rule => rule.Text).Distinct()],

@@ -13,68 +13,44 @@ namespace RocketAspire.Broker.AclV1;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/acl/src/main/java/org/apache/rocketmq/acl/plain/RemoteAddressStrategyFactory.java
 /// </remarks>
-internal sealed class AddressRule
+internal sealed class AddressRule(string written, Func<IPAddress, bool> matches)
 {
-    private readonly bool _everything;
-    private readonly IPAddress[] _addresses = [];
-
-    // A range: parts that must be equal, then one between two bounds.
-    private readonly int[]? _head;
-    private readonly int _from;
-    private readonly int _to;
-    private readonly AddressFamily _family;
-
-    private AddressRule(bool everything) => _everything = everything;
-
-    private AddressRule(IPAddress[] addresses) => _addresses = addresses;
-
-    private AddressRule(AddressFamily family, int[] head, (int From, int To) range)
-    {
-        _family = family;
-        _head = head;
-        (_from, _to) = range;
-    }
-
-    public string Text { get; private set; } = "";
+    public string Text => written;
 
     /// <exception cref="AclV1Exception">It is none of the forms.</exception>
     public static AddressRule Parse(string? text)
     {
         text = text?.Trim() ?? "";
-        var rule = Read(text);
-        rule.Text = text;
-        return rule;
-    }
-
-    private static AddressRule Read(string text)
-    {
-        if (text.Length == 0) return new AddressRule(everything: false);
-        if (text is "*" or "*.*.*.*" or "*:*:*:*:*:*:*:*") return new AddressRule(everything: true);
-        if (text.EndsWith('}')) return new AddressRule(Listed(text));
+        if (text.Length == 0) return OneOf(text, []);
+        if (text is "*" or "*.*.*.*" or "*:*:*:*:*:*:*:*") return new AddressRule(text, static _ => true);
+        if (text.EndsWith('}')) return OneOf(text, Listed(text));
         if (text.Contains(','))
-            return new AddressRule([.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(part => Single(part, text))]);
+            return OneOf(text, [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(part => Single(part, text))]);
         if (text.Contains('*') || text.Contains('-')) return text.Contains(':') ? Range6(text) : Range4(text);
-        return new AddressRule([Single(text, text)]);
+        return OneOf(text, [Single(text, text)]);
     }
 
-    public bool Matches(IPAddress remote)
+    public bool Matches(IPAddress remote) => matches(remote);
+
+    private static AddressRule OneOf(string text, IPAddress[] addresses) => new(text, remote => Array.IndexOf(addresses, remote) >= 0);
+
+    /// <summary>A range: parts that must be equal, then one between two bounds.</summary>
+    private static AddressRule Within(string text, AddressFamily family, int[] head, (int From, int To) range) => new(text, remote =>
     {
-        if (_everything) return true;
-        if (_head is null) return Array.IndexOf(_addresses, remote) >= 0;
-        if (remote.AddressFamily != _family) return false;
+        if (remote.AddressFamily != family) return false;
         Span<byte> bytes = stackalloc byte[16];
         remote.TryWriteBytes(bytes, out _);
-        for (var i = 0; i < _head.Length; i++)
+        for (var i = 0; i < head.Length; i++)
         {
-            if (Part(bytes, i) != _head[i]) return false;
+            if (Part(family, bytes, i) != head[i]) return false;
         }
 
-        var value = Part(bytes, _head.Length);
-        return value >= _from && value <= _to;
-    }
+        var value = Part(family, bytes, head.Length);
+        return value >= range.From && value <= range.To;
+    });
 
-    private int Part(ReadOnlySpan<byte> bytes, int index) =>
-        _family == AddressFamily.InterNetwork ? bytes[index] : (bytes[2 * index] << 8) | bytes[(2 * index) + 1];
+    private static int Part(AddressFamily family, ReadOnlySpan<byte> bytes, int index) =>
+        family == AddressFamily.InterNetwork ? bytes[index] : (bytes[2 * index] << 8) | bytes[(2 * index) + 1];
 
     private static IPAddress[] Listed(string text)
     {
@@ -93,7 +69,7 @@ internal sealed class AddressRule
         {
             if (!IsRange(parts[i].Trim())) continue;
             var head = Array.ConvertAll(parts[..i], part => Number(part.Trim(), 10, 255, text));
-            return new AddressRule(AddressFamily.InterNetwork, head, Bounds(parts[i].Trim(), 10, 255, text));
+            return Within(text, AddressFamily.InterNetwork, head, Bounds(parts[i].Trim(), 10, 255, text));
         }
 
         throw Wrong(text);
@@ -111,7 +87,7 @@ internal sealed class AddressRule
         var head = Expand(text[..cut], star >= 0 && minus ? 6 : 7, text);
         var range = text[(cut + 1)..].Split(':')[0];
         if (!IsRange(range)) throw Wrong(text);
-        return new AddressRule(AddressFamily.InterNetworkV6, head, Bounds(range, 16, 0xffff, text));
+        return Within(text, AddressFamily.InterNetworkV6, head, Bounds(range, 16, 0xffff, text));
     }
 
     /// <summary>

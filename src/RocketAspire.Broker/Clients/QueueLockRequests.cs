@@ -68,7 +68,7 @@ internal sealed class QueueLockRequests(QueueLockTable locks, TimeProvider time)
     {
         var info = await ConsumerInquiry.DemandAsync(connection, body.ConsumerGroup, body.ClientId, ProofTimeout).ConfigureAwait(false);
         if (info is null) return [];
-        var oldest = (time.GetUtcNow() - QueueLockTimes.Lifetime).ToUnixTimeMilliseconds();
+        var oldest = (time.GetUtcNow() - BrokerOptions.QueueLockLifetime).ToUnixTimeMilliseconds();
         return info
             .Queues.Where(queue => queue.Value is { Locked: true, Droped: false } && queue.Value.LastLockTimestamp >= oldest)
             .Select(static queue => queue.Key)

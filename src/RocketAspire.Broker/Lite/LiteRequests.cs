@@ -31,30 +31,24 @@ internal sealed class LiteRequests(LiteService lite, LiteReports reports)
     }
 
     /// <summary>GET_PARENT_TOPIC_INFO (200075): a topic with lite topics, and the groups that read them.</summary>
-    public RemotingCommand GetParent(RemotingCommand request, TopicRequestHeader header)
-    {
-        return reports.OfParent(header.Topic) is { } body
-            ? request.CreateResponse(ResponseCode.Success, body: body)
-            : request.CreateResponse(ResponseCode.QueryNotFound, $"the topic {header.Topic} has no lite topics");
-    }
+    public RemotingCommand GetParent(RemotingCommand request, TopicRequestHeader header) =>
+        Answer(request, reports.OfParent(header.Topic), $"the topic {header.Topic} has no lite topics");
 
     /// <summary>GET_LITE_TOPIC_INFO (200076): who subscribes to a lite topic, and what it holds.</summary>
-    public RemotingCommand GetLiteTopic(RemotingCommand request, GetLiteTopicInfoRequestHeader header)
-    {
-        return reports.OfLiteTopic(header.ParentTopic, header.LiteTopic) is { } body
-            ? request.CreateResponse(ResponseCode.Success, body: body)
-            : request.CreateResponse(ResponseCode.QueryNotFound, $"there is no lite topic {header.LiteTopic} in {header.ParentTopic}");
-    }
+    public RemotingCommand GetLiteTopic(RemotingCommand request, GetLiteTopicInfoRequestHeader header) =>
+        Answer(request, reports.OfLiteTopic(header.ParentTopic, header.LiteTopic),
+            $"there is no lite topic {header.LiteTopic} in {header.ParentTopic}");
 
     /// <summary>GET_LITE_CLIENT_INFO (200077): to which lite topics a client subscribes.</summary>
     public RemotingCommand GetClient(RemotingCommand request, GetLiteClientInfoRequestHeader header) =>
         request.CreateResponse(ResponseCode.Success, body: reports.OfClient(header));
 
     /// <summary>GET_LITE_GROUP_INFO (200078): how far a group is behind in its lite topics.</summary>
-    public RemotingCommand GetGroup(RemotingCommand request, GetLiteGroupInfoRequestHeader header)
-    {
-        return reports.OfGroup(header.Group, header.LiteTopic, header.TopK) is { } body
-            ? request.CreateResponse(ResponseCode.Success, body: body)
-            : request.CreateResponse(ResponseCode.QueryNotFound, $"the group {header.Group} reads no lite topics");
-    }
+    public RemotingCommand GetGroup(RemotingCommand request, GetLiteGroupInfoRequestHeader header) =>
+        Answer(request, reports.OfGroup(header.Group, header.LiteTopic, header.TopK),
+            $"the group {header.Group} reads no lite topics");
+
+    private static RemotingCommand Answer(RemotingCommand request, byte[]? report, string whyNone) => report is null
+        ? request.CreateResponse(ResponseCode.QueryNotFound, whyNone)
+        : request.CreateResponse(ResponseCode.Success, body: report);
 }

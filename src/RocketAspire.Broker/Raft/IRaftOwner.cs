@@ -49,9 +49,9 @@ internal interface IRaftTables
     /// <summary>Commits the delayed changes before a leadership transfer. Returns when they are committed, or can't be.</summary>
     Task FlushAsync();
 
-    /// <summary>The tables as of a committed offset at or after <paramref name="start"/>.</summary>
-    ReadOnlyMemory<byte> Export(long start);
+    /// <summary>The committed tables. They fit any base, because log files are deleted only when the tables no longer need them.</summary>
+    ReadOnlyMemory<byte> Export();
 
-    /// <summary>Replaces the tables, durably: what follows <paramref name="start"/> in the log is applied to them.</summary>
-    void Import(long start, ReadOnlyMemory<byte> tables);
+    /// <summary>Replaces the tables, durably: what follows their position in the log is applied to them.</summary>
+    void Import(ReadOnlyMemory<byte> tables);
 }

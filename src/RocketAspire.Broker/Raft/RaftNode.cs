@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Raft;
-using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Raft;
@@ -29,11 +28,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     private readonly RaftGroupOptions _options;
     private readonly RaftCore _core;
     private readonly RaftOutputs _outputs;
-    private readonly PeerTransport _transport;
-    private readonly LogScrubber _scrubber;
-    private readonly RaftStateSaver _states;
-    private readonly MessageStore _store;
-    private readonly ControllerMajority? _controllers;
+    private readonly RaftNodeParts _parts;
     private readonly IRaftOwner _owner;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -57,11 +52,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     public RaftNode(RaftGroupOptions options, RaftState state, RaftNodeParts parts, IRaftOwner owner, TimeProvider time, ILogger logger)
     {
         _options = options;
-        _transport = parts.Transport;
-        _scrubber = parts.Scrubber;
-        _states = parts.States;
-        _store = parts.Store;
-        _controllers = parts.Controllers;
+        _parts = parts;
         _owner = owner;
         _time = time;
         _logger = logger;
@@ -92,11 +83,11 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        _store.Appended += OnLogMoved;
-        _store.Flushed += OnLogMoved;
-        await _transport.StartAsync(this, cancellationToken).ConfigureAwait(false);
+        _parts.Store.Appended += OnLogMoved;
+        _parts.Store.Flushed += OnLogMoved;
+        await _parts.Transport.StartAsync(this, cancellationToken).ConfigureAwait(false);
         _thread.Start();
-        _scrubber.Start();
+        _parts.Scrubber.Start();
     }
 
     /// <summary>Hands the lead to a peer, the one that has most when none is named. It may fail; watch <see cref="Status"/>.</summary>
@@ -125,12 +116,12 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     {
         _stopping = true;
         _wakeup.Set();
-        _store.Appended -= OnLogMoved;
-        _store.Flushed -= OnLogMoved;
+        _parts.Store.Appended -= OnLogMoved;
+        _parts.Store.Flushed -= OnLogMoved;
         if (_thread.IsAlive) await Task.Run(_thread.Join).ConfigureAwait(false);
-        await _scrubber.DisposeAsync().ConfigureAwait(false);
-        await _states.FinishAsync().ConfigureAwait(false);
-        await _transport.DisposeAsync().ConfigureAwait(false);
+        await _parts.Scrubber.DisposeAsync().ConfigureAwait(false);
+        await _parts.States.FinishAsync().ConfigureAwait(false);
+        await _parts.Transport.DisposeAsync().ConfigureAwait(false);
     }
 
     private LogCopy CopyOf(PeerStatus peer, RaftCore core)
@@ -176,8 +167,8 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         if (peer == Status.LeaderId) Volatile.Write(ref _leaderHeardAt, _time.GetTimestamp());
         if (message.Header.From != peer || message.Header.To != _options.SelfId) return;
         // Only these two messages make a node a candidate. The last master needs no controllers to resume, as Apache's never steps down.
-        if (_controllers is not null && message is PreVoteAnswer { Granted: true } or TimeoutNow && !_wasLastLeader)
-            _ = StepWithControllersAsync(_controllers, message);
+        if (_parts.Controllers is not null && message is PreVoteAnswer { Granted: true } or TimeoutNow && !_wasLastLeader)
+            _ = StepWithControllersAsync(_parts.Controllers, message);
         else
             Post((core, now) => core.Step(message, now));
     }
@@ -216,7 +207,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         {
             RaftLog.OutputFailed(_logger, _options.SelfId, e.Message, e);
             var reason = $"{e.GetType().Name}: {e.Message}";
-            if (e is not (IOException or ObjectDisposedException)) _store.Invariants.Break(reason, e);
+            if (e is not (IOException or ObjectDisposedException)) _parts.Store.Invariants.Break(reason, e);
             Stop(reason);
         }
         catch (Exception)
@@ -227,7 +218,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
 
     private void Stop(string reason)
     {
-        _store.CloseAppends();
+        _parts.Store.CloseAppends();
         RaftLog.Stopped(_logger, reason);
         Status = Status with { Role = RaftRole.Learner, LeaderId = null, Reason = reason };
         _owner.OnLeadershipLost();
@@ -256,7 +247,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         }
 
         Tick();
-        if (_store.IsPoisoned && _core.CanLead)
+        if (_parts.Store.IsPoisoned && _core.CanLead)
         {
             _core.CanLead = false;
             _core.Resign("its log can't be synced", NowMs);
@@ -271,9 +262,9 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     /// <summary>The daily comparison needs peers with the whole log. One record can come from any peer that has it.</summary>
     private void AskForRepair(long nowMs)
     {
-        if (_store.Repair.AwaitedAt is not { } at || (at == _repair.At && nowMs - _repair.AskedMs < RepairRetryMs)) return;
+        if (_parts.Store.Repair.AwaitedAt is not { } at || (at == _repair.At && nowMs - _repair.AskedMs < RepairRetryMs)) return;
         _repair = (at, nowMs);
-        _scrubber.Report(at);
+        _parts.Scrubber.Report(at);
     }
 
     private void Tick()
@@ -324,7 +315,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
             RaftLog.NoLeader(_logger, _loggedReason = Status.Reason);
     }
 
-    private string Reason => _core.LeaderId is null && _controllers?.Problem is { } problem ? problem : _core.Reason;
+    private string Reason => _core.LeaderId is null && _parts.Controllers?.Problem is { } problem ? problem : _core.Reason;
 
     private RaftStatus StatusNow() => new(_core.Role, _core.Term, _core.LeaderId, _core.Commit, _core.State.Member, Reason);
 }

@@ -97,7 +97,7 @@ internal sealed class RaftOutputs(
     {
         RaftLog.BeginsAnew(logger, core.SelfId, reset.Start);
         // The tables first: with the old log they are merely ahead of it, while an empty log without tables has lost them.
-        UntilDone("the metadata", () => parts.Tables.Import(reset.Start, reset.Tables));
+        UntilDone("the metadata", () => parts.Tables.Import(reset.Tables));
         var terms = reset.Terms.Select(static term => new TermEntry(term.Term, term.Offset)).ToList();
         UntilDone("the log", () => parts.Store.ResetToAsync(reset.Start, terms).GetAwaiter().GetResult());
         logMoved();
@@ -146,7 +146,7 @@ internal sealed class RaftOutputs(
 
     private void Send(RaftMessage message)
     {
-        if (message is InstallBase { Tables.IsEmpty: true } install) message = install with { Tables = parts.Tables.Export(install.Start) };
+        if (message is InstallBase { Tables.IsEmpty: true } install) message = install with { Tables = parts.Tables.Export() };
         var length = RaftMessageCodec.Measure(message);
         if (_encoded.Length < length) _encoded = new byte[(int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)length)];
         length = RaftMessageCodec.Encode(message, _encoded);

@@ -58,12 +58,7 @@ internal sealed class RaftReplication : IReplication, IReplicatedWrites, IRaftOw
         _logger = logger;
         _waiters = new CommitWaiters(commitTimeout, time);
         _node = new RaftNode(options, state, parts, this, time, logger);
-        _leadAgain = time.CreateTimer(
-            static node => ((RaftNode)node!).MayLeadAgain(),
-            _node,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        _leadAgain = time.CreateTimer(_ => _node.MayLeadAgain(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>

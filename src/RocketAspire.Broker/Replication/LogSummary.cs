@@ -14,8 +14,6 @@ namespace RocketAspire.Broker.Replication;
 /// </param>
 internal sealed record LogSummary(IReadOnlyList<TermEntry> Epochs, long MinOffset, long MaxOffset, long ConfirmedOffset)
 {
-    public static readonly LogSummary Empty = new([], 0, 0, 0);
-
     public bool IsEmpty => MaxOffset <= MinOffset;
 
     public int LastTerm => Epochs.Count == 0 ? 0 : Epochs[^1].Term;

@@ -33,23 +33,6 @@ internal sealed class SlaveAcks : IDisposable
     /// <inheritdoc cref="ReplicationOptions.WaitsForMissingSlave"/>
     public bool WaitsForMissingSlave { get; init; }
 
-    public int ConnectedSlaves
-    {
-        get
-        {
-            lock (_lock) return _acked.Count;
-        }
-    }
-
-    /// <summary>The furthest that any connected slave has acknowledged; 0 when none is connected.</summary>
-    public long FurthestAck
-    {
-        get
-        {
-            lock (_lock) return _acked.Count == 0 ? 0 : _acked.Values.Max();
-        }
-    }
-
     /// <summary>
     /// The lowest offset that a connected slave has acknowledged; the log is needed from there on. <see cref="long.MaxValue"/> without
     /// slaves.

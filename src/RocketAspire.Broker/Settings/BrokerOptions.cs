@@ -8,6 +8,9 @@ namespace RocketAspire.Broker.Settings;
 /// <summary>What one broker runs with. Times and limits default to Apache's; each property is named after its key in broker.conf.</summary>
 internal sealed record BrokerOptions
 {
+    /// <summary>How long a consumer's lock on a queue holds without renewal; no key changes it.</summary>
+    public static readonly TimeSpan QueueLockLifetime = TimeSpan.FromSeconds(60);
+
     public string ClusterName { get; init; } = "DefaultCluster";
 
     public required string BrokerName { get; init; }

@@ -41,7 +41,7 @@ internal sealed record RaftGroupOptions
     /// <summary>
     /// Locks of queues aren't copied: for so long a new leader grants none, since clients may still hold the last leader's.
     /// </summary>
-    public TimeSpan QueueLockGrace { get; init; } = QueueLockTimes.Lifetime;
+    public TimeSpan QueueLockGrace { get; init; } = BrokerOptions.QueueLockLifetime;
 
     public RaftPeer Self => Peers.First(peer => peer.Id == SelfId);
 }

@@ -34,12 +34,7 @@ internal sealed class BrokerStats : IAsyncDisposable
         _clusterName = clusterName;
         _time = time;
         _broker = new Pair(Now);
-        _timer = time.CreateTimer(
-            static stats => ((BrokerStats)stats!).TakeSamples(),
-            this,
-            StatsItem.SampleInterval,
-            StatsItem.SampleInterval
-        );
+        _timer = time.CreateTimer(_ => TakeSamples(), null, StatsItem.SampleInterval, StatsItem.SampleInterval);
     }
 
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -17,7 +17,7 @@ internal sealed class QueueLockTable
     private readonly TimeProvider _time;
     private readonly IGroupRole? _role;
 
-    /// <param name="role">In a DLedger group only the leader grants locks, and forgets them when its lead ends; null in other groups.</param>
+    /// <param name="role">In a DLedger group only the leader grants locks, and forgets them when its lead ends; otherwise null.</param>
     public QueueLockTable(TimeProvider time, IGroupRole? role = null)
     {
         _time = time;
@@ -42,7 +42,7 @@ internal sealed class QueueLockTable
             foreach (var queue in queues)
             {
                 var free = locks.TryGetValue(queue, out var holder)
-                    ? holder.ClientId == clientId || _time.GetElapsedTime(holder.RenewedAt, now) > QueueLockTimes.Lifetime
+                    ? holder.ClientId == clientId || IsExpired(holder, now)
                     : toAll;
                 if (!free) continue;
                 locks[queue] = new Holder(clientId, now);
@@ -82,11 +82,7 @@ internal sealed class QueueLockTable
     public bool IsAnyHeld(string group)
     {
         var now = _time.GetTimestamp();
-        lock (_gate)
-        {
-            return _groups.TryGetValue(group, out var locks)
-                && locks.Values.Any(holder => _time.GetElapsedTime(holder.RenewedAt, now) <= QueueLockTimes.Lifetime);
-        }
+        lock (_gate) return _groups.TryGetValue(group, out var locks) && locks.Values.Any(holder => !IsExpired(holder, now));
     }
 
     /// <summary>Forgets locks long expired, so that groups that went away leave nothing behind.</summary>
@@ -99,13 +95,15 @@ internal sealed class QueueLockTable
             {
                 foreach (var (queue, holder) in locks)
                 {
-                    if (_time.GetElapsedTime(holder.RenewedAt, now) > QueueLockTimes.Lifetime) locks.Remove(queue);
+                    if (IsExpired(holder, now)) locks.Remove(queue);
                 }
 
                 if (locks.Count == 0) _groups.Remove(group);
             }
         }
     }
+
+    private bool IsExpired(Holder holder, long now) => _time.GetElapsedTime(holder.RenewedAt, now) > BrokerOptions.QueueLockLifetime;
 
     private void Clear()
     {

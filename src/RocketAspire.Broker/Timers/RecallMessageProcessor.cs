@@ -34,18 +34,7 @@ internal sealed class RecallMessageProcessor(
         var result = writer.AppendNow(record);
         if (!result.IsOk) return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
         var stored = await writer.WaitStoredAsync(result, TopicNames.Timer, cancellationToken).ConfigureAwait(false);
-        if (
-            stored
-            is not (
-                ResponseCode.Success
-                or ResponseCode.FlushDiskTimeout
-                or ResponseCode.SlaveNotAvailable
-                or ResponseCode.FlushSlaveTimeout
-            )
-        )
-        {
-            return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
-        }
+        if (stored == ResponseCode.SystemError) return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
 
         var response = request.CreateResponse(ResponseCode.Success);
         response.ExtFields.Add("msgId", handle.MessageId);

@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Housekeeping;
 using RocketAspire.Broker.Logs;
-using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Messages;
@@ -21,7 +20,7 @@ namespace RocketAspire.Broker.Timers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/schedule/ScheduleMessageService.java
 /// </remarks>
 internal sealed class ScheduleMessageService(
-    MessageStore store, MessageWriter writer, DelayOffsetTable offsets, DelayLevels levels, TimeProvider time, ILogger logger)
+    MessageStore store, MessageWriter writer, DelayOffsetTable offsets, IReadOnlyList<long> delaysMs, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
     private const int ReadCount = 32;
@@ -40,7 +39,7 @@ internal sealed class ScheduleMessageService(
     /// Where the log begins that holds undelivered messages, in bytes; <see cref="long.MaxValue"/> when all are delivered.
     /// </summary>
     public long NeedsFrom() => UndeliveredBound.From(
-        store, TopicNames.Schedule, Enumerable.Range(1, levels.Max).Select(level => (level - 1, offsets.Get(level) ?? 0)));
+        store, TopicNames.Schedule, Enumerable.Range(1, delaysMs.Count).Select(level => (level - 1, offsets.Get(level) ?? 0)));
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
@@ -55,7 +54,7 @@ internal sealed class ScheduleMessageService(
     {
         if (!writer.AcceptsWrites(out _)) return DeliveryLoop.PauseAfterRefusal(writer);
         var next = TimeSpan.MaxValue;
-        for (var level = 1; level <= levels.Max; level++)
+        for (var level = 1; level <= delaysMs.Count; level++)
         {
             var wait = DeliverLevel(level);
             if (wait < next) next = wait;
@@ -94,10 +93,10 @@ internal sealed class ScheduleMessageService(
     private TimeSpan UntilDue(MessageRecord record, int level)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var dueAt = record.StoreTimestamp + levels.DelayMs(level);
+        var dueAt = record.StoreTimestamp + delaysMs[level - 1];
 
         // A clock that was set back must not hold messages for longer than their delay.
-        if (dueAt > now + levels.DelayMs(level)) return TimeSpan.Zero;
+        if (dueAt > now + delaysMs[level - 1]) return TimeSpan.Zero;
         return TimeSpan.FromMilliseconds(dueAt - now);
     }
 

@@ -23,7 +23,6 @@ internal sealed class TimerWheel
     private readonly PriorityQueue<long, (long Due, long Offset)> _near = new();
     private TimerProgress _done;
     private long _low;
-    private long _waiting;
 
     /// <summary>When the messages of the next day are due.</summary>
     public TimerOutlook Outlook { get; } = new();
@@ -35,10 +34,10 @@ internal sealed class TimerWheel
     public long WindowEnd { get; private set; }
 
     /// <summary>Messages that wait, near or far.</summary>
-    public long Waiting => _waiting;
+    public long Waiting { get; private set; }
 
     /// <summary>Nothing before this place of the queue waits any more.</summary>
-    public long Low => _waiting == 0 ? Next : _low;
+    public long Low => Waiting == 0 ? Next : _low;
 
     /// <summary>Begins anew behind what was delivered; the queue is to be given from <see cref="Next"/> on.</summary>
     public void Reset(TimerProgress done, long first, long nowMs)
@@ -46,7 +45,7 @@ internal sealed class TimerWheel
         _near.Clear();
         Outlook.Clear();
         _done = done;
-        _waiting = 0;
+        Waiting = 0;
         Next = _low = Math.Max(done.Low, first);
         WindowEnd = nowMs + WindowMs;
     }
@@ -56,7 +55,7 @@ internal sealed class TimerWheel
     {
         Next = offset + 1;
         if (_done.Covers(due & ~1L, offset)) return;
-        if (_waiting++ == 0) _low = offset;
+        if (Waiting++ == 0) _low = offset;
         if (due < WindowEnd) Enqueue(offset, due);
         Foresee(due, WindowEnd - WindowMs);
     }
@@ -118,7 +117,7 @@ internal sealed class TimerWheel
     /// <param name="offset">Place of the last one.</param>
     public TimerProgress Delivered(long due, long offset, int count)
     {
-        _waiting -= count;
+        Waiting -= count;
         return _done = _done.Then(new(due, offset, Next, Low));
     }
 

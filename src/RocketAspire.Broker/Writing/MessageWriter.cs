@@ -23,7 +23,7 @@ internal sealed class MessageWriter(
 
     private readonly BrokerCounters _counters = measurements.Counters;
     private readonly EventMetrics _events = measurements.Events;
-    private readonly DelayLevels _levels = new(liveOptions.Current.Store.DelayLevelsMs);
+    private readonly int _maxLevel = liveOptions.Current.Store.DelayLevelsMs.Count;
     private readonly StoredAnswer _answer =
         new(new FlushWaiters(store, liveOptions, time), replication, liveOptions, measurements.Counters, time, logger);
 
@@ -60,7 +60,7 @@ internal sealed class MessageWriter(
         var delay = MessageSysFlag.TransactionOf(record.SysFlag) is MessageSysFlag.TransactionNot or MessageSysFlag.TransactionCommit
             ? DelayLevelOf(record.Properties.Span)
             : 0;
-        return delay > 0 ? ToDelayed(record, Math.Min(delay, _levels.Max)) : record;
+        return delay > 0 ? ToDelayed(record, Math.Min(delay, _maxLevel)) : record;
     }
 
     /// <summary>Appends one message as it is, without a look at its delay: half messages and other records of the broker's own.</summary>

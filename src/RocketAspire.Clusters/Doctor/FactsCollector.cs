@@ -130,7 +130,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
 
         async Task<PortFacts> TryAsync(string what, string host, int port, bool isForClients)
         {
-            var problem = await WhyUnreachableAsync(host, port, cancellationToken).ConfigureAwait(false);
+            var problem = await WhyUnreachableAsync(host, port, ConnectLimit, time, cancellationToken).ConfigureAwait(false);
             return new(what, string.Create(CultureInfo.InvariantCulture, $"{host}:{port}"), problem, isForClients);
         }
     }
@@ -144,9 +144,10 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         return node.Settings.IsSet(BrokerConf.BrokerIP2) ? node.Settings.Get(BrokerConf.BrokerIP2) : node.Host;
     }
 
-    private async Task<string?> WhyUnreachableAsync(string host, int port, CancellationToken cancellationToken)
+    public static async Task<string?> WhyUnreachableAsync(
+        string host, int port, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(ConnectLimit, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
@@ -160,7 +161,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"no answer within {ConnectLimit.TotalSeconds:0} s");
+            return string.Create(CultureInfo.InvariantCulture, $"no answer within {timeout.TotalSeconds:0} s");
         }
     }
 }

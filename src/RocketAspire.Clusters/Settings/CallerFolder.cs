@@ -49,7 +49,7 @@ internal static class CallerFolder
         }
     }
 
-    private static string? Metadata(Assembly? assembly, string key) => assembly
+    public static string? Metadata(Assembly? assembly, string key) => assembly
         ?.GetCustomAttributes<AssemblyMetadataAttribute>()
         .FirstOrDefault(a => a.Key.Equals(key, StringComparison.OrdinalIgnoreCase))
         ?.Value;

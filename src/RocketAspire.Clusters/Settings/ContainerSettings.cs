@@ -32,7 +32,7 @@ internal sealed record ContainerSettings
     internal string? Network { get; init; }
 
     /// <summary>Nodes share the host's network instead of having one of their own.</summary>
-    public bool OnHostNetwork { get; init; }
+    public bool OnHostNetwork => Network == "host";
 
     /// <summary>
     /// Whether temporary stores are volumes of the engine instead of folders; null means unless root runs the AppHost, who alone can remove

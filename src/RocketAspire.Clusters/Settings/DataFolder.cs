@@ -73,10 +73,7 @@ internal static class DataFolder
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RocketMQSettingException(
-                $"the nodes' settings can't be written: {e.Message.ReplaceLineEndings(" ")}",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine("the nodes' settings can't be written", e);
         }
     }
 

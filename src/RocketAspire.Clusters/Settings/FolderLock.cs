@@ -20,10 +20,8 @@ internal sealed class FolderLock : IDisposable
         catch (IOException)
         {
             var inTest = holder == "AppHost" ? "; in a test, pass --temporary-data=true" : "";
-            throw new RocketMQSettingException(
-                $"{folder} is the data folder of another {holder} that runs; stop that, or use --data-path with another folder{inTest}",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine(
+                $"{folder} is the data folder of another {holder} that runs; stop that, or use --data-path with another folder{inTest}");
         }
     }
 

@@ -74,9 +74,7 @@ internal sealed class PortBlock : IDisposable
         var folder = Folder();
         var offsets = Offsets(SystemPorts.Current.FirstEphemeralPort).ToList();
         return TryReserve(offsets, offset => TryLock(PathOf(folder, offset)), static block => block.ClaimBlocks(), isFree)
-            ?? throw new RocketMQSettingException(
-                $"--port-offset auto: all {offsets.Count} blocks of ports are taken",
-                RocketMQSettingException.Machine);
+            ?? throw RocketMQSettingException.OfMachine($"--port-offset auto: all {offsets.Count} blocks of ports are taken");
     }
 
     /// <summary>Takes one of the blocks of consecutive ports that start at <paramref name="firstPort"/>; null when all are taken.</summary>
@@ -180,10 +178,7 @@ internal sealed class PortBlock : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RocketMQSettingException(
-                $"--port-offset auto: the folder of its locks can't be made: {e.Message}",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine($"--port-offset auto: the folder of its locks can't be made: {e.Message}");
         }
     }
 

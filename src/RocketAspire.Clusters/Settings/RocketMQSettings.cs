@@ -59,7 +59,6 @@ internal sealed record RocketMQSettings
         IsHeapChosen = Given.Any(static setting => setting.Name == Options.Heap.Name),
         OffsetsRepair = Get(Options.OffsetsRepair),
         Network = Get(Options.Network),
-        OnHostNetwork = Get(Options.Network) == "host",
         Volumes = Get(Options.Volumes),
         Dashboard = Get(Options.Dashboard),
         Proxy = Get(Options.Proxy) == true,

@@ -291,13 +291,7 @@ internal sealed class TopologyPlanner(ClusterPlan plan, Placement placement)
     }
 
     /// <summary>With ACL 2.0, Apache's broker doesn't start unless its settings name the classes that store users and policies.</summary>
-    private BrokerNode WithUserStores(BrokerNode node)
-    {
-        if (placement.HasOwnEngine || !node.HasUsers) return node;
-        var pairs = node.Conf.Lines.Select(static line => KeyValuePair.Create(line.Key, line.Value)).Concat(
-            from store in UserStores where node.Conf.Get(store.Key) is null select store);
-        return node.WithConf(PropertiesFile.From(pairs));
-    }
+    private BrokerNode WithUserStores(BrokerNode node) => placement.HasOwnEngine || !node.HasUsers ? node : WithDefaults(node, UserStores);
 
     /// <summary>A value of the user stays, and <see cref="BrokerAbilities"/> refuses a Lite topic when that value is false.</summary>
     private static BrokerNode WithLiteSettings(BrokerNode node) =>

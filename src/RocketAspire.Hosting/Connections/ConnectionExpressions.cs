@@ -1,7 +1,7 @@
-using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Lint;
 
 namespace RocketAspire.Hosting.Connections;
 
@@ -108,11 +108,5 @@ internal static class ConnectionExpressions
 
     /// <summary>Whether the address leads to the same place from a container and from a process.</summary>
     /// <param name="address"><c>host:port</c>.</param>
-    public static bool LeadsEverywhere(string address)
-    {
-        var host = address[..address.LastIndexOf(':')];
-        return IPAddress.TryParse(host, out var ip)
-            ? !IPAddress.IsLoopback(ip)
-            : !host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-    }
+    public static bool LeadsEverywhere(string address) => !AddressRules.IsLoopback(address[..address.LastIndexOf(':')]);
 }

@@ -1,6 +1,6 @@
-using System.Reflection;
 using System.Runtime.InteropServices;
 using Aspire.Hosting;
+using RocketAspire.Clusters.Settings;
 
 namespace RocketAspire.Hosting.Engines;
 
@@ -22,8 +22,7 @@ internal static class CarriedProgram
             ? precompiled
             : PathOf(key) ?? InPackage(typeof(CarriedProgram).Assembly.Location, program);
 
-        string? PathOf(string name) => app.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .FirstOrDefault(a => a.Key.Equals(name, StringComparison.OrdinalIgnoreCase))?.Value;
+        string? PathOf(string name) => CallerFolder.Metadata(app.AppHostAssembly, name);
     }
 
     /// <param name="library">This library's path: <c>lib/net10.0/….dll</c> in a package.</param>

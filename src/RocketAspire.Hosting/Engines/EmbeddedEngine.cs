@@ -51,17 +51,12 @@ internal sealed class EmbeddedEngine : NodeEngine
     {
         if (_assembly is null)
         {
-            throw new RocketMQSettingException(
-                "the AppHost doesn't know RocketAspire.Server: import build/RocketAspire.AppHost.targets into its project",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine(
+                "the AppHost doesn't know RocketAspire.Server: import build/RocketAspire.AppHost.targets into its project");
         }
         if (_executable is null && !File.Exists(_assembly))
         {
-            throw new RocketMQSettingException(
-                $"RocketAspire.Server isn't built: there is no {_assembly}",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine($"RocketAspire.Server isn't built: there is no {_assembly}");
         }
         return _settings is { BehaveLike: { HasProxy: false } release, WithoutProxy: false, Doctor: false }
             ? Terminal.Out.WriteLineAsync($"no proxy for clients of RocketMQ 5: it needs pop, which RocketMQ {release} doesn't have")

@@ -17,7 +17,15 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
 
     protected IDistributedApplicationBuilder App => app;
 
-    public static NodeEngine Create(IDistributedApplicationBuilder app, RocketMQSettings settings) => Create(app, settings, null, null);
+    public static NodeEngine Create(
+        IDistributedApplicationBuilder app, RocketMQSettings settings, string? home = null, NodeEngine? previous = null) =>
+        settings.Engine switch
+        {
+            ClusterEngine.Embedded => new EmbeddedEngine(app, settings),
+            ClusterEngine.Container => new ContainerNodes(app, settings, previous as ContainerNodes),
+            ClusterEngine.Distribution => new DistributionEngine(app, settings, home),
+            var other => throw new NotSupportedException($"no nodes are known for {other}"),
+        };
 
     /// <summary>Returns this engine when it can follow the settings. Otherwise its resources leave the model, for a new engine.</summary>
     /// <param name="distributionHome">Null: the folder that ROCKETMQ_HOME names.</param>
@@ -155,15 +163,6 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     {
         foreach (var argument in more) arguments.Add(argument);
     }
-
-    private static NodeEngine Create(IDistributedApplicationBuilder app, RocketMQSettings settings, string? home, NodeEngine? previous) =>
-        settings.Engine switch
-        {
-            ClusterEngine.Embedded => new EmbeddedEngine(app, settings),
-            ClusterEngine.Container => new ContainerNodes(app, settings, previous as ContainerNodes),
-            ClusterEngine.Distribution => new DistributionEngine(app, settings, home),
-            var other => throw new NotSupportedException($"no nodes are known for {other}"),
-        };
 
     private Node FollowNode(PlannedNode plan)
     {

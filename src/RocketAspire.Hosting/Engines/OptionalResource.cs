@@ -21,7 +21,7 @@ internal static class OptionalResource
         {
             if (isTaken() is not { } reason) return Task.CompletedTask;
             cluster.Notices.WarnOfPart(reason);
-            throw new RocketMQSettingException(reason, RocketMQSettingException.Machine);
+            throw RocketMQSettingException.OfMachine(reason);
         });
         return optional;
     }

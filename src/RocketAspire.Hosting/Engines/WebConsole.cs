@@ -108,7 +108,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             if (account is { Credentials: not null, IsFile: true } && cluster.Resource.ToolAccount is null)
                 context.Args.Add("--account=" + account.Path);
             // As for the probes: these nodes are the AppHost's own, and may have made their certificates themselves.
-            if (ProbeTls.Of(topology) is not null) context.Args.Add("--trust-any=true");
+            if (ProbeConnection.TlsOf(topology) is not null) context.Args.Add("--trust-any=true");
         });
         console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
         console.WithEnvironment(context => context.EnvironmentVariables["AppHost__Nodes"] = NodeList());

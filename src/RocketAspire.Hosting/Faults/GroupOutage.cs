@@ -49,8 +49,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
 
         ThrowIfTooFewRun();
         await WaitAsync($"{leader} to return", () => leader.State.IsWell).ConfigureAwait(false);
-        var waits = await cluster.OpenAsync(stopping).ConfigureAwait(false);
-        await using (waits.ConfigureAwait(false)) await waits.UntilWritableAsync(group, stopping).ConfigureAwait(false);
+        await cluster.UseAsync(waits => waits.UntilWritableAsync(group, stopping), stopping).ConfigureAwait(false);
         await WaitAsync($"the declared topics and groups of {group}", () => cluster.AreDeclarationsInPlace).ConfigureAwait(false);
     }
 

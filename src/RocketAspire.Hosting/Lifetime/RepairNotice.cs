@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Client;
-using RocketAspire.Client.Common;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
@@ -28,34 +27,24 @@ internal sealed class RepairNotice(RocketMQClusterResource cluster, ClusterBuild
         HostTask.Start(e.Services, "the check of the offsets repair", stopping => TellAsync(topology, node, stopping));
     }
 
-    /// <returns>Null when the broker doesn't answer.</returns>
-    private static async Task<BrokerSetup?> AskAsync(RocketMQConnection connection, BrokerNode broker, CancellationToken token)
-    {
-        try
-        {
-            return await BrokerSetup.ReadAsync(connection, broker.Address, token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (Failures.IsCluster(e))
-        {
-            return null;
-        }
-    }
-
     private async Task TellAsync(ClusterTopology topology, IRocketMQNode? restarted, CancellationToken token)
     {
         var brokers = OffsetsRepair.ReplicatedBrokers(topology)
             .Where(one => restarted is null || one.Address == restarted.Address).ToList();
         var connection = ClusterReadiness.Of(cluster).Connect(RequestTimeout);
-        BrokerSetup?[] setups;
+        NodeAnswer<BrokerSetup>[] setups;
         await using (connection.ConfigureAwait(false))
-            setups = await Task.WhenAll(brokers.Select(broker => AskAsync(connection, broker, token))).ConfigureAwait(false);
+        {
+            var answers = brokers.Select(broker => NodeAnswer.OfAsync(BrokerSetup.ReadAsync(connection, broker.Address, token)));
+            setups = await Task.WhenAll(answers).ConfigureAwait(false);
+        }
 
-        var lacking = brokers.Where((_, i) => setups[i] is not { } setup || !OffsetsRepairState.IsAppliedIn(setup.Settings)).ToList();
+        var lacking = brokers.Where((_, i) => setups[i].Value is not { } one || !OffsetsRepairState.IsAppliedIn(one.Settings)).ToList();
         if (lacking.Count == 0 && restarted is null)
             cluster.Notices.WarnOfPart($"RocketMQ 5.5.0 runs with the offsets repair for its replicas; {OffsetsRepairState.Advice}");
 
         // The tag of an image may name no release.
-        var release = topology.Abilities.Exact ?? setups.Select(static setup => setup?.Release).Max();
+        var release = topology.Abilities.Exact ?? setups.Select(static setup => setup.Value?.Release).Max();
         if (release is { } known && ReleaseDefects.OffsetsNotCopied.Affects(known)) WarnOnce(lacking, known);
     }
 

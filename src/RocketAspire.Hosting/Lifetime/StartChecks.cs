@@ -72,7 +72,7 @@ internal sealed class StartChecks(RocketMQClusterResource cluster) : IDisposable
 
     private static void ThrowIfTaken(string? problem)
     {
-        if (problem is not null) throw new RocketMQSettingException(problem, RocketMQSettingException.Machine);
+        if (problem is not null) throw RocketMQSettingException.OfMachine(problem);
     }
 
     private ClusterTraits TraitsOf(ClusterTopology topology)

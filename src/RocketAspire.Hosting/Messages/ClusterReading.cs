@@ -36,6 +36,19 @@ internal sealed class ClusterReading(RetryCache retries)
 
     public static bool IsFault(Exception e) => AdminCalls.IsRefusal(e) || e is FastJsonException or InvalidDataException;
 
+    /// <summary>A request that fails is a reason too.</summary>
+    public static async Task<string?> ReasonAsync(Func<Task<string?>> whyNot)
+    {
+        try
+        {
+            return await whyNot().ConfigureAwait(false);
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            return e.Message;
+        }
+    }
+
     public static async Task<ClusterReading> BeginAsync(
         RocketMQClusterResource cluster, RocketMQConnection connection, CancellationToken token)
     {

@@ -10,59 +10,50 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Hosting.Messages;
 
 /// <summary>The waits that send requests to an AppHost's cluster, with the connection that one call of its handle uses.</summary>
-internal sealed class ClusterWaits : IAsyncDisposable
+internal sealed class ClusterWaits(RocketMQClusterResource cluster, IServiceProvider services, TimeSpan timeout, Func<bool> isDebugged)
+    : IAsyncDisposable
 {
     /// <summary>A broker on a busy machine needs longer for its tables than for a probe.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(200);
 
-    private readonly RocketMQClusterResource _cluster;
-    private readonly ClusterReadiness _readiness;
-    private readonly RocketMQConnection _connection;
-    private readonly RemoteMessages _source;
-    private readonly Waiter _waiter;
-
-    public ClusterWaits(RocketMQClusterResource cluster, IServiceProvider services, TimeSpan timeout, Func<bool> isDebugged)
+    private readonly ClusterReadiness _readiness = ClusterReadiness.Of(cluster);
+    private readonly RocketMQConnection _connection = ClusterReadiness.Of(cluster).Connect(RequestTimeout);
+    private readonly Waiter _waiter = new(
+        timeout, () => ApplicationReport.ReadAsync(cluster, services),
+        static () => new InvalidOperationException("the application has stopped"), HostTask.StoppingOf(services))
     {
-        (_cluster, _readiness) = (cluster, ClusterReadiness.Of(cluster));
-        _waiter = new(timeout, () => ApplicationReport.ReadAsync(cluster, services), Stopped, HostTask.StoppingOf(services))
-        {
-            LongestPause = LongestPause,
-            IsDebugged = isDebugged,
-        };
-        _connection = _readiness.Connect(RequestTimeout);
-        _source = new(cluster, _connection);
-        Messages = new(_source, _waiter);
+        LongestPause = LongestPause,
+        IsDebugged = isDebugged,
+    };
 
-        static Exception Stopped() => new InvalidOperationException("the application has stopped");
-    }
+    public MessageWaits Messages => field ??= new(Source, _waiter);
 
-    public MessageWaits Messages { get; }
+    private RemoteMessages Source => field ??= new(cluster, _connection);
 
     public Task UntilOffsetsReplicatedAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         ConcurrentDictionary<string, List<QueueRange>> ends = [];
         return _waiter.UntilAsync(
             $"each broker to have the offsets of group {group} in topic {topic}",
-            token => _source.WhyUnreplicatedAsync(topic, group, ends, token), () => _source.ExplainAsync(topic, group), timeout,
+            token => Source.WhyUnreplicatedAsync(topic, group, ends, token), () => Source.ExplainAsync(topic, group), timeout,
             cancellationToken);
     }
 
     /// <summary>Waits until each name server that runs sends clients to a broker of the group that acknowledges a message.</summary>
-    public Task UntilWritableAsync(string group, CancellationToken cancellationToken) => _waiter.UntilAsync(
-        $"{group} to accept messages", token => WhyUnwritableAsync(group, token), static () => [], null, cancellationToken);
+    public Task UntilWritableAsync(string group, CancellationToken cancellationToken) =>
+        UntilAsync($"{group} to accept messages", token => WhyUnwritableAsync(group, token), cancellationToken);
 
     public async Task<int> ResendDeadLettersAsync(string group, bool toTopic, CancellationToken cancellationToken)
     {
         var topic = TopicNames.Dlq(group);
         var letters = await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false);
-        var reading = await ClusterReading.BeginAsync(_cluster, _connection, cancellationToken).ConfigureAwait(false);
+        var reading = await ClusterReading.BeginAsync(cluster, _connection, cancellationToken).ConfigureAwait(false);
         if (reading.Brokers.DistinctBy(static one => one.Group).FirstOrDefault(static one => !one.Leads || !one.Answers) is { } replica)
             throw new InvalidOperationException($"{replica.Group} has no master or leader, so its dead letters can't be resent");
         // The resend sees only the broker groups in the topic's route, which the first letter creates.
-        await _waiter.UntilAsync(
-            $"the route of {topic}", token => WhyUnlistedAsync(topic, letters, token), static () => [], null, cancellationToken)
+        await UntilAsync($"the route of {topic}", token => WhyUnlistedAsync(topic, letters, token), cancellationToken)
             .ConfigureAwait(false);
         var (resent, leftOut) = await ResendAsync(reading.Brokers[0].Call, group, toTopic).ConfigureAwait(false);
         if (leftOut == 0) return resent;
@@ -84,47 +75,36 @@ internal sealed class ClusterWaits : IAsyncDisposable
         }
     }
 
+    private Task UntilAsync(string what, Func<CancellationToken, Task<string?>> whyNot, CancellationToken cancellationToken) =>
+        _waiter.UntilAsync(what, token => ClusterReading.ReasonAsync(() => whyNot(token)), static () => [], null, cancellationToken);
+
     private async Task<string?> WhyUnlistedAsync(string topic, IEnumerable<RocketMQReceivedMessage> messages, CancellationToken token)
     {
-        try
+        foreach (var nameServer in _readiness.NameServers)
         {
-            foreach (var nameServer in _readiness.NameServers)
-            {
-                var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, topic, token).ConfigureAwait(false);
-                var listed = route?.BrokerDatas.Where(static one => one.MasterAddress is not null).Select(static one => one.BrokerName);
-                var missing = messages.Select(static message => message.Queue.BrokerName).Except(listed ?? []).FirstOrDefault();
-                if (missing is not null) return $"the name server {nameServer} lists no master of {missing}";
-            }
+            var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, topic, token).ConfigureAwait(false);
+            var listed = route?.BrokerDatas.Where(static one => one.MasterAddress is not null).Select(static one => one.BrokerName);
+            var missing = messages.Select(static message => message.Queue.BrokerName).Except(listed ?? []).FirstOrDefault();
+            if (missing is not null) return $"the name server {nameServer} lists no master of {missing}";
+        }
 
-            return null;
-        }
-        catch (Exception e) when (ClusterReading.IsFault(e))
-        {
-            return e.Message;
-        }
+        return null;
     }
 
     private async Task<string?> WhyUnwritableAsync(string group, CancellationToken token)
     {
         if (_readiness.Masters.Count(master => master.Group == group) != 1) return "it has no leader";
-        try
+        HashSet<string> listed = [];
+        foreach (var nameServer in _readiness.NameServers)
         {
-            HashSet<string> listed = [];
-            foreach (var nameServer in _readiness.NameServers)
-            {
-                var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, TopicNames.Probe, token).ConfigureAwait(false);
-                var address = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == group)?.MasterAddress;
-                if (address is null) return $"the name server {nameServer} lists no master of it";
-                listed.Add(address);
-            }
+            var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, TopicNames.Probe, token).ConfigureAwait(false);
+            var address = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == group)?.MasterAddress;
+            if (address is null) return $"the name server {nameServer} lists no master of it";
+            listed.Add(address);
+        }
 
-            if (listed.Count == 0) return $"no name server of {_cluster.Name} answers";
-            if (listed.Count > 1) return "the name servers list different masters";
-            return await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (ClusterReading.IsFault(e))
-        {
-            return e.Message;
-        }
+        if (listed.Count == 0) return $"no name server of {cluster.Name} answers";
+        if (listed.Count > 1) return "the name servers list different masters";
+        return await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
     }
 }

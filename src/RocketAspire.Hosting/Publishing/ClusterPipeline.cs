@@ -6,21 +6,13 @@ using RocketAspire.Production.Deploying;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Adds the steps of a cluster to Aspire's pipeline. Aspire's steps return nothing, so it carries their states.</summary>
-internal sealed class ClusterPipeline
+internal sealed class ClusterPipeline(IResourceBuilder<RocketMQClusterResource> cluster)
 {
-    private readonly IResourceBuilder<RocketMQClusterResource> _cluster;
-    private readonly ParameterResource _nameServers;
-    private PublishPlan _plan;
+    private readonly ParameterResource _nameServers = PublishedConnection.Add(cluster);
+    private PublishPlan _plan = new(new PipelineRun("", cluster.Resource.Name));
     private StartResult _started = StartResult.NothingLeft;
 
-    private ClusterPipeline(IResourceBuilder<RocketMQClusterResource> cluster)
-    {
-        _cluster = cluster;
-        _nameServers = PublishedConnection.Add(cluster);
-        _plan = new(new PipelineRun("", Name));
-    }
-
-    private string Name => _cluster.Resource.Name;
+    private string Name => cluster.Resource.Name;
 
     public static IResourceBuilder<RocketMQClusterResource> Attach(IResourceBuilder<RocketMQClusterResource> cluster)
     {
@@ -36,7 +28,7 @@ internal sealed class ClusterPipeline
         return pipeline.AddSteps();
     }
 
-    private IResourceBuilder<RocketMQClusterResource> AddSteps() => _cluster
+    private IResourceBuilder<RocketMQClusterResource> AddSteps() => cluster
         .WithPipelineStepFactory(
             "publish-" + Name,
             PublishAsync,
@@ -67,26 +59,26 @@ internal sealed class ClusterPipeline
 
     private async Task PlanAsync(BeforeStartEvent start, CancellationToken token)
     {
-        var hasStepsToOrder = PublishStep.Publishes(_cluster.Resource) || ApplicationEnvironment.Of(start.Model) == PublishTarget.Compose;
+        var hasStepsToOrder = PublishStep.Publishes(cluster.Resource) || ApplicationEnvironment.Of(start.Model) == PublishTarget.Compose;
         // Aspire calls these annotations in the order of the resources, and the environments must have linked their steps first.
         if (hasStepsToOrder) start.Model.Resources[^1].Annotations.Add(new PipelineConfigurationAnnotation(Order));
 
-        var run = PipelineRun.Of(start.Services, _cluster.Resource);
-        if (_cluster.Resource.Existing is not null)
+        var run = PipelineRun.Of(start.Services, cluster.Resource);
+        if (cluster.Resource.Existing is not null)
         {
             _plan = new(run);
             return;
         }
 
-        var cache = await DeploymentCache.FindAsync(_cluster.ApplicationBuilder.Configuration, start.Services, token).ConfigureAwait(false);
-        _plan = await new PublishPlanner(_cluster, _nameServers.Name, start, cache).PlanAsync(run, token).ConfigureAwait(false);
-        PublishedConnection.Complete(_cluster, _nameServers, _plan.Reached, cache);
+        var cache = await DeploymentCache.FindAsync(cluster.ApplicationBuilder.Configuration, start.Services, token).ConfigureAwait(false);
+        _plan = await new PublishPlanner(cluster, _nameServers.Name, start, cache).PlanAsync(run, token).ConfigureAwait(false);
+        PublishedConnection.Complete(cluster, _nameServers, _plan.Reached, cache);
     }
 
     private void Order(PipelineConfigurationContext context)
     {
         // The AppHost may have removed the cluster from its resources.
-        if (!context.GetSteps(_cluster.Resource).Any()) return;
+        if (!context.GetSteps(cluster.Resource).Any()) return;
 
         var order = new StepOrder(context);
         var deploy = "deploy-" + Name;
@@ -99,7 +91,7 @@ internal sealed class ClusterPipeline
         order.AfterServices("finish-" + Name);
     }
 
-    private Task PublishAsync(PipelineStepContext context) => new PublishStep(_cluster, _nameServers, _plan).RunAsync(context);
+    private Task PublishAsync(PipelineStepContext context) => new PublishStep(cluster, _nameServers, _plan).RunAsync(context);
 
     private Task JoinAsync(PipelineStepContext context)
     {
@@ -109,7 +101,7 @@ internal sealed class ClusterPipeline
     }
 
     private async Task DeployAsync(PipelineStepContext context) =>
-        _started = await new DeployStep(_cluster, _nameServers, _plan).RunAsync(context).ConfigureAwait(false);
+        _started = await new DeployStep(cluster, _nameServers, _plan).RunAsync(context).ConfigureAwait(false);
 
     private Task FinishAsync(PipelineStepContext context)
     {

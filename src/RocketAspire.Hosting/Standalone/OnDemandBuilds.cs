@@ -53,7 +53,7 @@ internal static class OnDemandBuilds
             if (await BuildAsync(project, cancellationToken).ConfigureAwait(false) is not { } output) return;
             var problem = $"{title} doesn't start, because its build failed; try {project.Command}";
             notices.WarnOfPart(problem + Environment.NewLine + output.TrimEnd());
-            throw new RocketMQSettingException(problem, RocketMQSettingException.Machine);
+            throw RocketMQSettingException.OfMachine(problem);
         }
     }
 

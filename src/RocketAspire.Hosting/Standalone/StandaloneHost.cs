@@ -52,7 +52,7 @@ internal static class StandaloneHost
             await Task.Delay(WatchInterval, stopping).ConfigureAwait(false);
             var isLost = allEndedUnreported();
             // An orderly stop would wait half a minute for the control plane.
-            if (isLost && wasLost) throw EndOfHost.With(new RocketMQSettingException(ControlPlaneLost, RocketMQSettingException.Machine));
+            if (isLost && wasLost) throw EndOfHost.With(RocketMQSettingException.OfMachine(ControlPlaneLost));
             wasLost = isLost;
         }
     }

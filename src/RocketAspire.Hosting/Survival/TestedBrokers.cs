@@ -35,18 +35,12 @@ internal sealed class TestedBrokers(SurvivalScope scope) : IAsyncDisposable
         scope.UntilAsync(what, scope.AtLeast(ShortestLimit), () => AskAsync(whyNot, token), token);
 
     /// <returns>The answer of <paramref name="whyNot"/>, or why a request has failed.</returns>
-    public async Task<string?> AskAsync(Func<ClusterReading, Task<string?>> whyNot, CancellationToken token)
-    {
-        try
+    public Task<string?> AskAsync(Func<ClusterReading, Task<string?>> whyNot, CancellationToken token) =>
+        ClusterReading.ReasonAsync(async () =>
         {
             var reading = await ClusterReading.BeginAsync(scope.Cluster.Resource, _connection, token).ConfigureAwait(false);
             return await whyNot(reading).ConfigureAwait(false);
-        }
-        catch (Exception e) when (ClusterReading.IsFault(e))
-        {
-            return e.Message;
-        }
-    }
+        });
 
     /// <param name="groups">Those that a broker lists with a consumer are removed.</param>
     /// <returns>Null when no group is left.</returns>
@@ -120,9 +114,8 @@ internal sealed class TestedBrokers(SurvivalScope scope) : IAsyncDisposable
     public async Task UntilWritableAsync(CancellationToken token)
     {
         await scope.Cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
-        var waits = await scope.Cluster.OpenAsync(token).ConfigureAwait(false);
-        await using (waits.ConfigureAwait(false))
-            await Task.WhenAll(scope.Cluster.Groups.Select(group => waits.UntilWritableAsync(group, token))).ConfigureAwait(false);
+        await scope.Cluster.UseAsync(waits => Task.WhenAll(scope.Cluster.Groups.Select(one => waits.UntilWritableAsync(one, token))), token)
+            .ConfigureAwait(false);
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();

@@ -19,12 +19,6 @@ internal sealed record BrokerMemberGroup(string Cluster, string BrokerName, Sort
         return json.EndBody();
     }
 
-    public static BrokerMemberGroup Decode(ReadOnlySpan<byte> body)
-    {
-        var json = FastJson.Parse(body)["brokerMemberGroup"];
-        return new(json["cluster"].AsString() ?? "", json["brokerName"].AsString() ?? "", ReadAddresses(json["brokerAddrs"]));
-    }
-
     internal static void WriteAddresses(FastJsonWriter json, SortedDictionary<long, string> addresses)
     {
         json.StartObject();

@@ -150,16 +150,4 @@ internal sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit,
         json.Property("spentTimeMills", SpentTimeMills);
         return json.EndBody();
     }
-
-    public static ConsumeMessageDirectlyResult Decode(ReadOnlySpan<byte> body)
-    {
-        var json = FastJson.Parse(body);
-        return new(
-            json["order"].AsBoolean(),
-            json["autoCommit"].AsBoolean(),
-            json["consumeResult"].AsString() ?? "",
-            json["remark"].AsString(),
-            json["spentTimeMills"].AsInt64()
-        );
-    }
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Offsets by queue id: answer to QUERY_CORRECTION_OFFSET (308).</summary>
@@ -14,17 +12,5 @@ internal sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
         var json = FastJsonWriter.StartBody(quoteKeys);
         json.Map("correctionOffsets", Offsets);
         return json.EndBody();
-    }
-
-    public static CorrectionOffsets Decode(ReadOnlySpan<byte> body)
-    {
-        var offsets = new SortedDictionary<int, long>();
-        foreach (var (key, value) in FastJson.Parse(body)["correctionOffsets"].Properties)
-        {
-            if (int.TryParse(key.AsString(), NumberStyles.None, CultureInfo.InvariantCulture, out var queueId))
-                offsets[queueId] = value.AsInt64();
-        }
-
-        return new(offsets);
     }
 }

@@ -4,14 +4,6 @@ namespace RocketAspire.Protocol.Bodies;
 /// <param name="CleanOffset">Their progress goes too.</param>
 internal sealed record GroupDeletionList(IReadOnlyList<string> Groups, bool CleanOffset)
 {
-    public byte[] Encode()
-    {
-        var json = FastJsonWriter.StartBody();
-        json.Property("cleanOffset", CleanOffset);
-        json.Property("groupNameList", Groups);
-        return json.EndBody();
-    }
-
     public static GroupDeletionList Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);

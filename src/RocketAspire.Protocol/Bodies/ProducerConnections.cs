@@ -8,7 +8,4 @@ internal sealed record ProducerConnections(IReadOnlyList<ClientConnection> Conne
         json.Property("connectionSet", Connections);
         return json.EndBody();
     }
-
-    public static ProducerConnections Decode(ReadOnlySpan<byte> body) =>
-        new(FastJson.Parse(body)["connectionSet"].AsList(ClientConnection.Read));
 }

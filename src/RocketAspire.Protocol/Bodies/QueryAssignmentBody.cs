@@ -7,17 +7,6 @@ namespace RocketAspire.Protocol.Bodies;
 /// </remarks>
 internal sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, string ClientId, string StrategyName, string MessageModel)
 {
-    public byte[] Encode()
-    {
-        var json = FastJsonWriter.StartBody();
-        json.Property("clientId", ClientId);
-        json.Property("consumerGroup", ConsumerGroup);
-        json.Property("messageModel", MessageModel);
-        json.Property("strategyName", StrategyName);
-        json.Property("topic", Topic);
-        return json.EndBody();
-    }
-
     public static QueryAssignmentBody Decode(ReadOnlySpan<byte> body)
     {
         var json = FastJson.Parse(body);
@@ -49,13 +38,5 @@ internal sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Ass
         }
 
         return json.EndBody();
-    }
-
-    public static QueryAssignmentAnswer Decode(ReadOnlySpan<byte> body)
-    {
-        var json = FastJson.Parse(body)["messageQueueAssignments"];
-        if (json.IsAbsent) return new((IReadOnlyList<QueueAssignment>?)null);
-        return new(json.AsList(static item =>
-            new QueueAssignment(MessageQueue.Read(item["messageQueue"]), item["mode"].AsString() ?? "PULL")));
     }
 }

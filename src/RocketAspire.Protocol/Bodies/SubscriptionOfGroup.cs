@@ -15,15 +15,4 @@ internal sealed record SubscriptionOfGroup(string Group, string Topic, Subscript
         json.Property("topic", Topic);
         return json.EndBody();
     }
-
-    public static SubscriptionOfGroup Decode(ReadOnlySpan<byte> body)
-    {
-        var json = FastJson.Parse(body);
-        var subscription = json["subscriptionData"];
-        return new(
-            json["group"].AsString() ?? "",
-            json["topic"].AsString() ?? "",
-            subscription.IsAbsent ? null : SubscriptionData.Read(subscription)
-        );
-    }
 }

@@ -19,7 +19,7 @@ internal enum ConfKind
 
 /// <summary>
 /// Who reads a key. <see cref="V4"/> was read from 4.9.8's sources, <see cref="V5"/> from those of 5.0.0 to 5.5.1: see
-/// <see cref="BrokerConfKey.FirstRelease"/>.
+/// <see cref="ApacheReleases"/>.
 /// </summary>
 [Flags]
 internal enum ConfVersions
@@ -55,12 +55,6 @@ internal abstract class BrokerConfKey(string name, ConfKind kind)
     public string Meaning { get; init; } = "";
 
     public ConfVersions Versions { get; init; } = ConfVersions.Both;
-
-    /// <summary>The first release of Apache RocketMQ 5 that reads it, such as 5.3.2; null when 5.0.0 did, or none does.</summary>
-    public string? FirstRelease => ApacheReleases.FirstOf(Name);
-
-    /// <summary>The last release that reads it; null when the newest one does, or none did.</summary>
-    public string? LastRelease => ApacheReleases.LastOf(Name);
 
     /// <summary>Smallest whole number that makes sense; null means any.</summary>
     public long? Minimum { get; init; }

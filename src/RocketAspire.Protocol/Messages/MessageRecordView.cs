@@ -47,8 +47,6 @@ internal readonly ref struct MessageRecordView(
 
     private readonly ReadOnlySpan<byte> _record = record;
 
-    public ReadOnlySpan<byte> Bytes => _record;
-
     public int TotalSize => _record.Length;
 
     public int BodyCrc => Int32(8);

@@ -33,54 +33,21 @@ internal static class RemotingFrame
 
     /// <summary>
     /// Takes one command off the front of <paramref name="buffer"/>. False: more bytes are needed, the buffer is as it was.
-    /// Nothing is allocated before the whole frame has arrived; the body is copied out.
+    /// Nothing is allocated before the whole frame has arrived. The command's body is a part of the buffer: good as long as its memory
+    /// isn't used again.
     /// </summary>
     /// <exception cref="RemotingFrameException">A length is outside its limits: the connection must be closed.</exception>
     /// <exception cref="RemotingHeaderException">The header can't be read; the buffer is past the frame already.</exception>
-    public static bool TryRead(ref ReadOnlySpan<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command)
-    {
-        var before = buffer;
-        if (!TryRead(ref buffer, MaxLength, out command, out var bodyLength)) return false;
-        var end = before.Length - buffer.Length;
-        if (bodyLength > 0) command.Body = before[(end - bodyLength)..end].ToArray();
-        return true;
-    }
-
-    /// <summary>As the other, but the command's body is a part of the buffer: good as long as its memory isn't used again.</summary>
-    /// <exception cref="RemotingFrameException">A length is outside its limits: the connection must be closed.</exception>
-    /// <exception cref="RemotingHeaderException">The header can't be read; the buffer is past the frame already.</exception>
-    public static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command) =>
-        TryReadInPlace(ref buffer, MaxLength, out command);
-
-    internal static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command)
-    {
-        var before = buffer;
-        var rest = buffer.Span;
-        try
-        {
-            if (!TryRead(ref rest, maxLength, out command, out var bodyLength)) return false;
-            var end = before.Length - rest.Length;
-            command.Body = before[(end - bodyLength)..end];
-            return true;
-        }
-        finally
-        {
-            buffer = before[(before.Length - rest.Length)..];
-        }
-    }
-
-    /// <summary>Leaves the body where it is: the last bytes of what was taken.</summary>
-    private static bool TryRead(
-        ref ReadOnlySpan<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command, out int bodyLength)
+    public static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command)
     {
         command = null;
-        bodyLength = 0;
-        if (!TryMeasure(buffer, maxLength, out var frameLength, out var headerLength)) return false;
+        var bytes = buffer.Span;
+        if (!TryMeasure(bytes, maxLength, out var frameLength, out var headerLength)) return false;
 
-        var frame = buffer[..frameLength];
+        var body = buffer[(PrefixLength + headerLength)..frameLength];
         buffer = buffer[frameLength..];
-        command = ReadHeader(frame[sizeof(int)], frame.Slice(PrefixLength, headerLength));
-        bodyLength = frame.Length - PrefixLength - headerLength;
+        command = ReadHeader(bytes[sizeof(int)], bytes.Slice(PrefixLength, headerLength));
+        command.Body = body;
         return true;
     }
 

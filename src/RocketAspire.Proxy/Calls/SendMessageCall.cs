@@ -20,7 +20,7 @@ namespace RocketAspire.Proxy.Calls;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/producer/SendMessageActivity.java
 /// </remarks>
 internal sealed class SendMessageCall(
-    ClusterKnowledge cluster, NewTopics newTopics, ClientTable clients, ProducerHeartbeats heartbeats, TransactionIds transactions,
+    ClusterKnowledge cluster, ClientTable clients, ProducerHeartbeats heartbeats, TransactionIds transactions,
     ProxyOptions options, ILogger logger)
 {
     private readonly MessageRouter _router = new(cluster, options);
@@ -38,7 +38,7 @@ internal sealed class SendMessageCall(
             messages.Add(outgoing);
         }
 
-        await newTopics.EnsureAsync(topic.Name, messages[0].Type, call.Ended).ConfigureAwait(false);
+        await cluster.EnsureTopicAsync(topic.Name, messages[0].Type, call.Ended).ConfigureAwait(false);
         for (var i = 0; options.ChecksMessageType && i < messages.Count; i++)
         {
             if (

@@ -40,31 +40,24 @@ internal sealed class SyncLiteSubscriptionCall(ClusterKnowledge cluster, ClientT
         foreach (var client in clients.All().Where(static client => client.Lite.IsSynced))
         {
             using var turn = await SemaphoreTurn.TakeAsync(client.Lite.Turn, cancellationToken).ConfigureAwait(false);
-            try
-            {
-                var all = new LiteSubscriptionChange(
-                    LiteAction.CompleteAdd, client.ClientId, client.Lite.Group, client.Lite.Topic, [.. client.Lite.LiteTopics]);
-                await TellAsync(all, cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception e) when (ClusterFailure.Matches(e))
-            {
-                // The next repetition sends it.
-            }
+            await TryTellAsync(client, LiteAction.CompleteAdd, [.. client.Lite.LiteTopics], cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>A client that goes has no subscriptions any more.</summary>
-    public async Task EndAsync(ClientSession client, CancellationToken cancellationToken)
+    public Task EndAsync(ClientSession client, CancellationToken cancellationToken) =>
+        client.Lite.IsSynced ? TryTellAsync(client, LiteAction.CompleteRemove, [], cancellationToken) : Task.CompletedTask;
+
+    private async Task TryTellAsync(ClientSession client, LiteAction action, string[] liteTopics, CancellationToken cancellationToken)
     {
-        if (!client.Lite.IsSynced) return;
         try
         {
-            var none = new LiteSubscriptionChange(LiteAction.CompleteRemove, client.ClientId, client.Lite.Group, client.Lite.Topic, []);
-            await TellAsync(none, cancellationToken).ConfigureAwait(false);
+            var change = new LiteSubscriptionChange(action, client.ClientId, client.Lite.Group, client.Lite.Topic, liteTopics);
+            await TellAsync(change, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {
-            // Brokers forget a client that is silent.
+            // The next repetition sends the subscriptions, and brokers forget a client that is silent.
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Client.Routing;
@@ -131,9 +132,21 @@ internal sealed class ClusterKnowledge
         return TopicKinds.Of(config?.Attributes?.GetValueOrDefault(TopicAttributes.MessageType));
     }
 
-    /// <summary>Makes a topic on each master that makes topics by itself.</summary>
+    /// <summary>
+    /// Makes a topic that isn't there when its first message comes, for messages of that kind, on each master that makes topics by itself.
+    /// Brokers make topics for normal messages only. Calls for a topic that is being made wait for it.
+    /// </summary>
+    /// <exception cref="RocketMQTopicNotFoundException">It isn't there, and messages don't make topics.</exception>
+    /// <exception cref="RocketMQException">No master made it; not for normal messages, whose own broker says why.</exception>
+    public async ValueTask EnsureTopicAsync(string topic, MessageType type, CancellationToken cancellationToken)
+    {
+        if (!(await RouteAsync(topic, cancellationToken).ConfigureAwait(false)).IsTemplate) return;
+        var reason = await MakeAsync(topic, TopicKinds.AttributeFor(type)).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (reason is not null && type != MessageType.Normal) ExceptionDispatchInfo.Throw(reason);
+    }
+
     /// <returns>Null when the topic is there, else why no master made it.</returns>
-    public async Task<Exception?> MakeAsync(string topic, string? messageType)
+    private async Task<Exception?> MakeAsync(string topic, string? messageType)
     {
         try
         {

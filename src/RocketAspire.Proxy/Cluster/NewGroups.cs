@@ -8,7 +8,7 @@ namespace RocketAspire.Proxy.Cluster;
 /// Creates a missing consumer group as an ordered one when it subscribes only to ordered topics. Brokers would create it unordered, and the
 /// messages of one message group would overtake each other. A group for lite topics is created with its binding to the topic.
 /// </summary>
-internal sealed class NewGroups(ClusterKnowledge cluster, NewTopics newTopics)
+internal sealed class NewGroups(ClusterKnowledge cluster)
 {
     public async Task EnsureAsync(Subscription subscription, bool isLite, CancellationToken cancellationToken)
     {
@@ -44,7 +44,7 @@ internal sealed class NewGroups(ClusterKnowledge cluster, NewTopics newTopics)
     private async Task MakeLiteAsync(Subscription subscription, CancellationToken cancellationToken)
     {
         var topic = subscription.Subscriptions[0].Topic.Name;
-        await newTopics.EnsureAsync(topic, MessageType.Lite, cancellationToken).ConfigureAwait(false);
+        await cluster.EnsureTopicAsync(topic, MessageType.Lite, cancellationToken).ConfigureAwait(false);
         await cluster
             .CreateAsync(
                 new SubscriptionGroupConfig

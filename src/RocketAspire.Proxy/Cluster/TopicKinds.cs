@@ -23,9 +23,7 @@ internal sealed record TopicKinds(string Name, IReadOnlyList<MessageType> Accept
 
     private static readonly TopicKinds Unspecified = new("UNSPECIFIED", [MessageType.Unspecified]);
 
-    /// <summary>
-    /// Of a topic that isn't there yet, and is made by its first message, for messages like that one: see <see cref="NewTopics"/>.
-    /// </summary>
+    /// <summary>Of a topic that isn't there yet, and is made by its first message, for messages like that one.</summary>
     public static readonly TopicKinds Open = new(
         "",
         [MessageType.Normal, MessageType.Fifo, MessageType.Delay, MessageType.Transaction, MessageType.Lite, MessageType.Priority]

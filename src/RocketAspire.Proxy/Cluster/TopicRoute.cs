@@ -10,29 +10,16 @@ internal sealed record QueueTarget(string BrokerName, int QueueId, string Addres
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/service/route/MessageQueueSelector.java
 /// </remarks>
-internal sealed class TopicRoute
+/// <param name="data">As the name servers tell it.</param>
+/// <param name="isTemplate">The topic isn't there yet; this is what it will be made from.</param>
+internal sealed class TopicRoute(TopicRouteData data, bool isTemplate)
 {
-    /// <param name="data">As the name servers tell it.</param>
-    /// <param name="isTemplate">The topic isn't there yet; this is what it will be made from.</param>
-    public TopicRoute(TopicRouteData data, bool isTemplate)
-    {
-        Data = data;
-        IsTemplate = isTemplate;
-        WriteQueues = Order([.. WritableQueues(data)]);
-        ReadBrokers =
-        [
-            .. Order([.. Queues(data, PermName.Read, static queue => queue.ReadQueueNums)])
-                .DistinctBy(static queue => queue.BrokerName)
-                .Select(static queue => queue with { QueueId = -1 }),
-        ];
-    }
+    public TopicRouteData Data { get; } = data;
 
-    public TopicRouteData Data { get; }
-
-    public bool IsTemplate { get; }
+    public bool IsTemplate => isTemplate;
 
     /// <summary>Queues of living masters that can be written, by broker and number: all proxies see the same order.</summary>
-    public IReadOnlyList<QueueTarget> WriteQueues { get; }
+    public IReadOnlyList<QueueTarget> WriteQueues { get; } = Order([.. WritableQueues(data)]);
 
     /// <summary>Some queue may be written, also when no master is there to do it: a group may be choosing one.</summary>
     public bool MayBeWritten => Data.QueueDatas.Any(static queue => (queue.Perm & PermName.Write) != 0 && queue.WriteQueueNums > 0);
@@ -40,7 +27,12 @@ internal sealed class TopicRoute
     public bool MayBeRead => Data.QueueDatas.Any(static queue => (queue.Perm & PermName.Read) != 0 && queue.ReadQueueNums > 0);
 
     /// <summary>Living masters that can be read.</summary>
-    public IReadOnlyList<QueueTarget> ReadBrokers { get; }
+    public IReadOnlyList<QueueTarget> ReadBrokers { get; } =
+    [
+        .. Order([.. Queues(data, PermName.Read, static queue => queue.ReadQueueNums)])
+            .DistinctBy(static queue => queue.BrokerName)
+            .Select(static queue => queue with { QueueId = -1 }),
+    ];
 
     public string? MasterOf(string brokerName) => MasterOf(Data, brokerName);
 

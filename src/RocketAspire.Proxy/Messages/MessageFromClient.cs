@@ -9,13 +9,11 @@ namespace RocketAspire.Proxy.Messages;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/producer/SendMessageActivity.java
 /// </remarks>
-internal sealed class MessageFromClient
+internal sealed class MessageFromClient(ReadOnlyMemory<byte> body)
 {
     private readonly List<KeyValuePair<string, string>> _properties = new(8);
 
-    private MessageFromClient(Message message) => Body = message.Body.Memory;
-
-    public ReadOnlyMemory<byte> Body { get; }
+    public ReadOnlyMemory<byte> Body => body;
 
     public string MessageId { get; private set; } = "";
 
@@ -41,7 +39,7 @@ internal sealed class MessageFromClient
     /// <param name="message">The message, whose topic is validated already.</param>
     public static Status? TryCreate(CallContext call, Message message, ProxyOptions options, out MessageFromClient outgoing)
     {
-        outgoing = new MessageFromClient(message);
+        outgoing = new MessageFromClient(message.Body.Memory);
         if (message.Body.IsEmpty) return Statuses.Of(Code.MessageBodyEmpty, "message body cannot be empty");
         if (message.Body.Length > options.MaxMessageBytes)
             return Statuses.Of(Code.MessageBodyTooLarge, $"message body cannot exceed the max {options.MaxMessageBytes}");

@@ -14,18 +14,6 @@ internal sealed class TermTable
 
     public int Last => _entries is [.., var last] ? last.Term : 0;
 
-    /// <summary>The term that the byte at <paramref name="physicalOffset"/> belongs to; 0 before the first marker.</summary>
-    public int TermAt(long physicalOffset)
-    {
-        var entries = _entries;
-        for (var i = entries.Length - 1; i >= 0; i--)
-        {
-            if (entries[i].StartOffset <= physicalOffset) return entries[i].Term;
-        }
-
-        return 0;
-    }
-
     internal void Add(int term, long startOffset)
     {
         var entries = _entries;

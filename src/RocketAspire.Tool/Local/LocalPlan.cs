@@ -58,7 +58,7 @@ internal static class LocalPlan
         NameServers = [.. cluster.NameServers.Select(static node => node.Address)],
         RequestTimeout = TimeSpan.FromSeconds(30),
         Credentials = ProbeAccount.Of(cluster.Topology, cluster.Folder)?.Credentials,
-        Tls = ProbeTls.Of(cluster.Topology),
+        Tls = ProbeConnection.TlsOf(cluster.Topology),
     };
 
     public static string Count(int number, string what) => string.Create(CultureInfo.InvariantCulture, $"{number} {what}{(number == 1 ? "" : "s")}");

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
@@ -31,7 +32,9 @@ public sealed class BulkDeletionTests : BrokerTest
         Assert.All(new[] { "a", "b", "c" }, group => Assert.Null(tables.Groups.Peek(group)));
         Assert.Equal([-1L, -1, 9], new[] { "a", "b", "c" }.Select(group => tables.ConsumerOffsets.Query(group, "orders", 0)));
 
-        Task<RemotingCommand> DeleteAsync(bool cleanOffset, params string[] groups) =>
-            Broker.InvokeAsync(RequestCode.DeleteSubscriptiongroupList, null, new GroupDeletionList(groups, cleanOffset).Encode());
+        Task<RemotingCommand> DeleteAsync(bool cleanOffset, params string[] groups) => Broker.InvokeAsync(
+            RequestCode.DeleteSubscriptiongroupList,
+            null,
+            JsonSerializer.SerializeToUtf8Bytes(new { cleanOffset, groupNameList = groups }));
     }
 }

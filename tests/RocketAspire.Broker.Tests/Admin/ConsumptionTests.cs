@@ -20,7 +20,7 @@ public sealed class ConsumptionTests : BrokerTest
         response = await Broker.InvokeAsync(RequestCode.QueryTopicsByConsumer, new GroupRequestHeader("offline"));
         Assert.Equal(["orders"], TopicList.Decode(response.Body.Span).Topics);
         response = await Broker.InvokeAsync(RequestCode.QuerySubscriptionByConsumer, new TopicGroupRequestHeader("orders", "online"));
-        Assert.Equal("orders", SubscriptionOfGroup.Decode(response.Body.Span).Subscription!.Topic);
+        Assert.Equal("orders", FastJson.Parse(response.Body.Span)["subscriptionData"]["topic"].AsString());
         response = await Broker.InvokeAsync(RequestCode.QuerySubscriptionByConsumer, new TopicGroupRequestHeader("orders", "offline"));
         Assert.Equal("""{"group":"offline","topic":"orders"}""", System.Text.Encoding.UTF8.GetString(response.Body.Span));
     }
@@ -86,12 +86,15 @@ public sealed class ConsumptionTests : BrokerTest
         offsets.Commit("b", "orders", 0, 2);
         offsets.Commit("c", "orders", 0, 1);
         offsets.Commit("c", "orders", 1, 1);
-        Assert.Equal([new(0, 1), new(1, 1)], await AskAsync(new("orders", "a", null)));
-        Assert.Equal([new(0, long.MaxValue)], await AskAsync(new("orders", "c", "c")));
+        Assert.Equal([new("0", "1"), new("1", "1")], await AskAsync(new("orders", "a", null)));
+        Assert.Equal([new("0", $"{long.MaxValue}")], await AskAsync(new("orders", "c", "c")));
         Assert.Equal(3, offsets.GroupsOf("orders").Count);
 
-        async Task<SortedDictionary<int, long>> AskAsync(QueryCorrectionOffsetRequestHeader header) =>
-            CorrectionOffsets.Decode((await Broker.InvokeAsync(RequestCode.QueryCorrectionOffset, header)).Body.Span).Offsets;
+        async Task<SortedDictionary<string, string>> AskAsync(QueryCorrectionOffsetRequestHeader header)
+        {
+            var response = await Broker.InvokeAsync(RequestCode.QueryCorrectionOffset, header);
+            return FastJson.Parse(response.Body.Span)["correctionOffsets"].AsStringMap();
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RocketAspire.Broker.Popping;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
@@ -74,15 +75,13 @@ public sealed class AssignmentTests
 
     private static async Task<string> AskAsync(TestBroker broker, string topic, string group = Group, string model = "CLUSTERING")
     {
-        var response = await broker.InvokeAsync(
-            RequestCode.QueryAssignment,
-            null,
-            new QueryAssignmentBody(topic, group, "c0", "AVG", model).Encode()
-        );
+        var query = new { clientId = "c0", consumerGroup = group, messageModel = model, strategyName = "AVG", topic };
+        var response = await broker.InvokeAsync(RequestCode.QueryAssignment, null, JsonSerializer.SerializeToUtf8Bytes(query));
         Assert.Equal(0, response.Code);
-        return QueryAssignmentAnswer.Decode(response.Body.Span).Assignments is { } own
-            ? $"{Text(own.Select(static a => a.Queue))} {own[0].Mode}"
-            : "none";
+        var assignments = FastJson.Parse(response.Body.Span)["messageQueueAssignments"];
+        if (assignments.IsAbsent) return "none";
+        var own = assignments.AsList(static item => (Queue: MessageQueue.Read(item["messageQueue"]), Mode: item["mode"].AsString()));
+        return $"{Text(own.Select(static a => a.Queue))} {own[0].Mode}";
     }
 
     private static string Text(IEnumerable<MessageQueue> queues) =>

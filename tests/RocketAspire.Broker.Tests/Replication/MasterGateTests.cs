@@ -4,6 +4,8 @@ namespace RocketAspire.Broker.Tests.Replication;
 
 public sealed class MasterGateTests
 {
+    private static readonly LogSummary EmptyLog = new([], 0, 0, 0);
+
     private static readonly TimeSpan Forget = TimeSpan.FromSeconds(5);
     private static readonly LogSummary Short = new([new(1, 0)], 0, 100, 100);
     private static readonly LogSummary Long = new([new(1, 0)], 0, 200, 200);
@@ -26,7 +28,7 @@ public sealed class MasterGateTests
         Assert.NotEmpty(gate.Reason);
         Assert.Equal(
             new ReplicationAction.StreamFrom(0),
-            gate.OnSlave(1, LogSummary.Empty, new ReplicationAction.StreamFrom(0), TimeSpan.Zero)
+            gate.OnSlave(1, EmptyLog, new ReplicationAction.StreamFrom(0), TimeSpan.Zero)
         );
         Assert.Equal(GateState.Open, gate.State);
         Assert.Empty(gate.Reason);
@@ -74,9 +76,9 @@ public sealed class MasterGateTests
     public void An_empty_slave_is_no_witness_while_another_may_hold_something()
     {
         var gate = new MasterGate(GateState.Closed, 2, 1, Forget);
-        Assert.IsType<ReplicationAction.Wait>(gate.OnSlave(1, LogSummary.Empty, new ReplicationAction.StreamFrom(0), TimeSpan.Zero));
+        Assert.IsType<ReplicationAction.Wait>(gate.OnSlave(1, EmptyLog, new ReplicationAction.StreamFrom(0), TimeSpan.Zero));
         Assert.Equal(GateState.Closed, gate.State);
-        gate.OnSlave(2, LogSummary.Empty, new ReplicationAction.StreamFrom(0), TimeSpan.Zero);
+        gate.OnSlave(2, EmptyLog, new ReplicationAction.StreamFrom(0), TimeSpan.Zero);
         Assert.Equal(GateState.Open, gate.State);
     }
 

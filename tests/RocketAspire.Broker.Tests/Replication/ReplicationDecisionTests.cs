@@ -5,19 +5,21 @@ namespace RocketAspire.Broker.Tests.Replication;
 
 public sealed class ReplicationDecisionTests
 {
+    private static readonly LogSummary EmptyLog = new([], 0, 0, 0);
+
     private static readonly Func<long, Agreement> AllSame = static _ => Agreement.Same;
     private static readonly Func<long, Agreement> AllDifferent = static _ => Agreement.Different;
     private static readonly Func<long, Agreement> Nothing = static _ => Agreement.Unknown;
 
     [Fact]
     public void Two_empty_logs_agree() =>
-        Assert.Equal(new ReplicationAction.StreamFrom(0), Decide(LogSummary.Empty, false, LogSummary.Empty, Nothing));
+        Assert.Equal(new ReplicationAction.StreamFrom(0), Decide(EmptyLog, false, EmptyLog, Nothing));
 
     [Fact]
     public void An_empty_slave_begins_where_the_master_begins()
     {
-        Assert.Equal(new ReplicationAction.StreamFrom(0), Decide(Log(0, 500, (1, 0)), true, LogSummary.Empty, Nothing));
-        Assert.Equal(new ReplicationAction.ResetSlave(400), Decide(Log(400, 500, (1, 450)), true, LogSummary.Empty, Nothing));
+        Assert.Equal(new ReplicationAction.StreamFrom(0), Decide(Log(0, 500, (1, 0)), true, EmptyLog, Nothing));
+        Assert.Equal(new ReplicationAction.ResetSlave(400), Decide(Log(400, 500, (1, 450)), true, EmptyLog, Nothing));
         Assert.Equal(new ReplicationAction.StreamFrom(400), Decide(Log(400, 500, (1, 450)), true, Log(400, 400), Nothing));
     }
 
@@ -34,8 +36,8 @@ public sealed class ReplicationDecisionTests
     [Fact]
     public void A_waiting_master_copies_back_what_it_lacks()
     {
-        Assert.Equal(new ReplicationAction.CopyBackToMaster(0, 300, true), Decide(LogSummary.Empty, false, Log(0, 300, (1, 0)), Nothing));
-        Assert.Equal(new ReplicationAction.CopyBackToMaster(400, 900, true), Decide(LogSummary.Empty, false, Log(400, 900), Nothing));
+        Assert.Equal(new ReplicationAction.CopyBackToMaster(0, 300, true), Decide(EmptyLog, false, Log(0, 300, (1, 0)), Nothing));
+        Assert.Equal(new ReplicationAction.CopyBackToMaster(400, 900, true), Decide(EmptyLog, false, Log(400, 900), Nothing));
         Assert.Equal(
             new ReplicationAction.CopyBackToMaster(200, 300, false),
             Decide(Log(0, 200, (1, 0)), false, Log(0, 300, (1, 0), (2, 250)), AllSame)

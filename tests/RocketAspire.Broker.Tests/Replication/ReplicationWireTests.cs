@@ -6,6 +6,8 @@ namespace RocketAspire.Broker.Tests.Replication;
 
 public sealed class ReplicationWireTests
 {
+    private static readonly LogSummary EmptyLog = new([], 0, 0, 0);
+
     [Fact]
     public void The_HA_bytes_are_those_of_Apache()
     {
@@ -62,7 +64,7 @@ public sealed class ReplicationWireTests
     [InlineData("brokerId", "99999999999999999999")]
     public void A_wrong_handshake_field_is_told_by_name_or_kind(string field, string value)
     {
-        var command = new HandshakeRequest("c", "b", 1, LogSummary.Empty, 1024, new Dictionary<long, LogChecksum>()).ToCommand();
+        var command = new HandshakeRequest("c", "b", 1, EmptyLog, 1024, new Dictionary<long, LogChecksum>()).ToCommand();
         command.ExtFields[field] = value;
         Assert.Throws<FormatException>(() => HandshakeRequest.Parse(command));
     }
@@ -70,7 +72,7 @@ public sealed class ReplicationWireTests
     [Fact]
     public void Epochs_out_of_order_are_refused()
     {
-        var command = new HandshakeRequest("c", "b", 1, LogSummary.Empty, 1024, new Dictionary<long, LogChecksum>()).ToCommand();
+        var command = new HandshakeRequest("c", "b", 1, EmptyLog, 1024, new Dictionary<long, LogChecksum>()).ToCommand();
         command.Body = Encoding.ASCII.GetBytes("2:0,1:100");
         Assert.Throws<FormatException>(() => HandshakeRequest.Parse(command));
         command.Body = Encoding.ASCII.GetBytes("2:0,3:0");

@@ -26,7 +26,7 @@ public sealed class SlaveAcksTests : IDisposable
         Assert.Equal(long.MaxValue, _acks.NearestAck);
         _acks.OnAck(1, 500);
         _acks.OnAck(2, 300);
-        Assert.Equal((300, 500), (_acks.NearestAck, _acks.FurthestAck));
+        Assert.Equal(300, _acks.NearestAck);
         _acks.OnSlaveGone(2);
         Assert.Equal(500, _acks.NearestAck);
     }
@@ -71,7 +71,7 @@ public sealed class SlaveAcksTests : IDisposable
         var waiting = Wait(10).AsTask();
         _acks.OnSlaveGone(1);
         Assert.Equal(ReplicationAck.SlaveNotAvailable, await waiting);
-        Assert.Equal(0, _acks.ConnectedSlaves);
+        Assert.Equal(long.MaxValue, _acks.NearestAck);
     }
 
     [Fact]

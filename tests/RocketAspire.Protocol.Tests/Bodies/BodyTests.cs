@@ -192,8 +192,9 @@ public sealed class BodyTests
         {
             Assert.Equal(info.BrokerAddrTable["broker-a"], ClusterInfo.Decode(info.Encode(quoted)).BrokerAddrTable["broker-a"]);
             Assert.Equal(["broker-a"], ClusterInfo.Decode(info.Encode(quoted)).ClusterAddrTable["c"]);
-            var group = BrokerMemberGroup.Decode(new BrokerMemberGroup("c", "b", new() { [2] = "h:2" }).Encode(quoted));
-            Assert.Equal(("c", "b", "h:2"), (group.Cluster, group.BrokerName, group.BrokerAddrs[2]));
+            var group = FastJson.Parse(new BrokerMemberGroup("c", "b", new() { [2] = "h:2" }).Encode(quoted))["brokerMemberGroup"];
+            Assert.Equal(("c", "b"), (group["cluster"].AsString(), group["brokerName"].AsString()));
+            Assert.Equal("h:2", group["brokerAddrs"].AsStringMap()["2"]);
         }
 
         Assert.Equal("v", KvTable.Decode(new KvTable(new Dictionary<string, string> { ["k"] = "v" }).Encode()).Table["k"]);

@@ -120,7 +120,8 @@ public sealed class BrokerBodyTests
     public void Connections_are_written_and_read()
     {
         ClientConnection[] connections = [new("c", "1.2.3.4:5", "JAVA", 409)];
-        Assert.Equal(connections, ProducerConnections.Decode(new ProducerConnections(connections).Encode()).Connections);
+        var producers = FastJson.Parse(new ProducerConnections(connections).Encode());
+        Assert.Equal(connections, producers["connectionSet"].AsList(ClientConnection.Read));
         var consumers = new ConsumerConnections
         {
             Connections = connections,

@@ -79,15 +79,13 @@ public sealed class PopBodyTests
             """{"clientId":"c","consumerGroup":"g","messageModel":"CLUSTERING","strategyName":"AVG","topic":"t"}"""u8
         );
         Assert.Equal(new QueryAssignmentBody("t", "g", "c", "AVG", "CLUSTERING"), query);
-        Assert.Equal(query, QueryAssignmentBody.Decode(query.Encode()));
         var answer = new QueryAssignmentAnswer([new(new MessageQueue("t", "broker-a", -1), "POP")]);
         Assert.Equal(
             """{"messageQueueAssignments":[{"messageQueue":{"brokerName":"broker-a","queueId":-1,"topic":"t"},"mode":"POP"}]}""",
             Encoding.UTF8.GetString(answer.Encode())
         );
-        Assert.Equal(answer.Assignments, QueryAssignmentAnswer.Decode(answer.Encode()).Assignments);
-        Assert.Null(QueryAssignmentAnswer.Decode(new QueryAssignmentAnswer((IReadOnlyList<QueueAssignment>?)null).Encode()).Assignments);
-        Assert.Empty(QueryAssignmentAnswer.Decode(new QueryAssignmentAnswer([]).Encode()).Assignments!);
+        Assert.Equal("{}", Encoding.UTF8.GetString(new QueryAssignmentAnswer((IReadOnlyList<QueueAssignment>?)null).Encode()));
+        Assert.Equal("""{"messageQueueAssignments":[]}""", Encoding.UTF8.GetString(new QueryAssignmentAnswer([]).Encode()));
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class BrokerConfTests
     public void Keys_that_only_Apaches_brokers_read_are_known_with_their_releases(string name, string? first, string? last)
     {
         var key = Assert.IsAssignableFrom<BrokerConfKey>(BrokerConf.Find(name));
-        Assert.Equal((first, last), (key.FirstRelease, key.LastRelease));
+        Assert.Equal((first, last), (ApacheReleases.FirstOf(key.Name), ApacheReleases.LastOf(key.Name)));
     }
 
     [Fact]

@@ -19,8 +19,8 @@ public sealed class RecordedSettingsTests
     public void The_table_dates_exactly_the_added_settings_after_5_3_3_and_up_to_5_5_0()
     {
         var dated = BrokerConf.Declared.Concat(BrokerConf.Undeclared)
-            .Where(static key => Version.TryParse(key.FirstRelease, out var first) && first > Before && first <= Recorded)
-            .Where(static key => !Version.TryParse(key.LastRelease, out var last) || last >= Recorded);
+            .Where(static key => Version.TryParse(ApacheReleases.FirstOf(key.Name), out var first) && first > Before && first <= Recorded)
+            .Where(static key => !Version.TryParse(ApacheReleases.LastOf(key.Name), out var last) || last >= Recorded);
 
         Assert.Equal(76, Added.Length);
         Assert.Equal(Added.Select(static row => row[2]).Order(), dated.Select(static key => key.Name).Order());

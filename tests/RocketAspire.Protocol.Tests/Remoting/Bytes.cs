@@ -16,8 +16,8 @@ internal static class Bytes
     /// <summary>A whole frame, which must be all there is.</summary>
     public static RemotingCommand Decode(byte[] frame)
     {
-        var buffer = new ReadOnlySpan<byte>(frame);
-        Assert.True(RemotingFrame.TryRead(ref buffer, out var command));
+        var buffer = new ReadOnlyMemory<byte>(frame);
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out var command));
         Assert.True(buffer.IsEmpty);
         return command;
     }

@@ -28,13 +28,13 @@ public sealed class RemotingFrameTests
         for (var length = 0; length < bytes.Length; length++)
         {
             var part = new ReadOnlyMemory<byte>(bytes, 0, length);
-            Assert.False(RemotingFrame.TryReadInPlace(ref part, out var none));
+            Assert.False(RemotingFrame.TryReadInPlace(ref part, RemotingFrame.MaxLength, out var none));
             Assert.Null(none);
             Assert.Equal(length, part.Length);
         }
 
         var whole = new ReadOnlyMemory<byte>(bytes);
-        Assert.True(RemotingFrame.TryReadInPlace(ref whole, out var command));
+        Assert.True(RemotingFrame.TryReadInPlace(ref whole, RemotingFrame.MaxLength, out var command));
         AssertSame(Copy(Sample, type), command);
         Assert.True(whole.IsEmpty);
     }
@@ -49,9 +49,9 @@ public sealed class RemotingFrameTests
             0,
         ]);
 
-        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var first));
-        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var second));
-        Assert.False(RemotingFrame.TryReadInPlace(ref buffer, out _));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out var first));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out var second));
+        Assert.False(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out _));
         Assert.Equal((1, 2, 2), (first.Opaque, second.Opaque, buffer.Length));
     }
 
@@ -82,7 +82,7 @@ public sealed class RemotingFrameTests
         Assert.Throws<RemotingFrameException>(() =>
         {
             var buffer = new ReadOnlyMemory<byte>(bytes);
-            RemotingFrame.TryReadInPlace(ref buffer, out _);
+            RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out _);
         });
     }
 
@@ -92,8 +92,8 @@ public sealed class RemotingFrameTests
         var largest = new ReadOnlyMemory<byte>(Convert.FromHexString("01000000" + "00000004"));
         var smallest = new ReadOnlyMemory<byte>(Convert.FromHexString("00000004" + "00000000"));
 
-        Assert.False(RemotingFrame.TryReadInPlace(ref largest, out _));
-        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref smallest, out _));
+        Assert.False(RemotingFrame.TryReadInPlace(ref largest, RemotingFrame.MaxLength, out _));
+        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref smallest, RemotingFrame.MaxLength, out _));
         Assert.True(smallest.IsEmpty);
     }
 
@@ -110,7 +110,7 @@ public sealed class RemotingFrameTests
         void Read()
         {
             var buffer = new ReadOnlyMemory<byte>(claim);
-            Assert.False(RemotingFrame.TryReadInPlace(ref buffer, out _));
+            Assert.False(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out _));
         }
     }
 
@@ -130,8 +130,8 @@ public sealed class RemotingFrameTests
             .. Bytes.Encode(new() { Opaque = 9 }),
         ]);
 
-        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref buffer, out _));
-        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, out var next));
+        Assert.Throws<RemotingHeaderException>(() => RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out _));
+        Assert.True(RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out var next));
         Assert.Equal(9, next.Opaque);
     }
 
@@ -203,7 +203,7 @@ public sealed class RemotingFrameTests
             var buffer = new ReadOnlyMemory<byte>(bytes);
             try
             {
-                while (RemotingFrame.TryReadInPlace(ref buffer, out _))
+                while (RemotingFrame.TryReadInPlace(ref buffer, RemotingFrame.MaxLength, out _))
                 {
                 }
             }

@@ -23,7 +23,7 @@ public sealed class RepeatedFieldsTests
                     sent.ExtFields.Add(key.ToString(), random.Next(3) == 0 ? $"{random.Next(100)}-{seed}" : Pool[random.Next(Pool.Length)]);
 
                 ReadOnlyMemory<byte> bytes = Bytes.Encode(sent);
-                Assert.True(RemotingFrame.TryReadInPlace(ref bytes, out var read));
+                Assert.True(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var read));
                 Assert.True(bytes.IsEmpty);
                 Assert.Equal(sent.ExtFields, read.ExtFields);
             }
@@ -34,10 +34,10 @@ public sealed class RepeatedFieldsTests
     {
         var frame = Bytes.Encode(new RemotingCommand { Code = 310, Body = "body"u8.ToArray() });
         ReadOnlyMemory<byte> bytes = (byte[])[.. frame, .. frame, .. frame[..^1]];
-        Assert.True(RemotingFrame.TryReadInPlace(ref bytes, out var first));
-        Assert.True(RemotingFrame.TryReadInPlace(ref bytes, out var second));
+        Assert.True(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var first));
+        Assert.True(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out var second));
         Assert.Equal("bodybody"u8, (byte[])[.. first.Body.Span, .. second.Body.Span]);
-        Assert.False(RemotingFrame.TryReadInPlace(ref bytes, out _));
+        Assert.False(RemotingFrame.TryReadInPlace(ref bytes, RemotingFrame.MaxLength, out _));
         Assert.Equal(frame.Length - 1, bytes.Length);
     }
 }

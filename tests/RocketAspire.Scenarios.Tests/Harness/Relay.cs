@@ -66,7 +66,7 @@ internal sealed class Relay : IAsyncDisposable
             byte[] frame = [.. length, .. new byte[BinaryPrimitives.ReadInt32BigEndian(length)]];
             await from.ReadExactlyAsync(frame.AsMemory(4), _stopping.Token);
             ReadOnlyMemory<byte> unread = frame;
-            Assert.True(RemotingFrame.TryReadInPlace(ref unread, out var command));
+            Assert.True(RemotingFrame.TryReadInPlace(ref unread, RemotingFrame.MaxLength, out var command));
             var output = new ArrayBufferWriter<byte>();
             writer.Write(output, change(command));
             await to.WriteAsync(output.WrittenMemory, _stopping.Token);

@@ -78,12 +78,7 @@ internal sealed class GroupMetadata : IRaftTables, IAsyncDisposable
         (_savedNext, _savedTo) = (tables.Next, tables.CoveredTo);
         _log = new MetadataLog(store, tables, options.MaxRecordBytes, options.CommitTimeout, time, logger);
         _applier = new MetadataApplier(store, tables, _log.OnApplied, time, logger);
-        _saveTimer = time.CreateTimer(
-            static metadata => _ = ((GroupMetadata)metadata!).SaveChangedAsync(),
-            this,
-            options.SaveInterval,
-            options.SaveInterval
-        );
+        _saveTimer = time.CreateTimer(state => _ = SaveChangedAsync(), null, options.SaveInterval, options.SaveInterval);
     }
 
     public TableCommits Commits => _log.Commits;
@@ -219,18 +214,7 @@ internal sealed class GroupMetadata : IRaftTables, IAsyncDisposable
         _applier.Wake();
     }
 
-    /// <summary>Saves the tables with everything that is committed now.</summary>
-    /// <exception cref="IOException">They could not be written, or the log can't be read (see <see cref="Problem"/>).</exception>
-    public async Task SaveAsync()
-    {
-        await WaitAppliedAsync(_store.DispatchedOffset).ConfigureAwait(false);
-        await SaveAppliedAsync().ConfigureAwait(false);
-    }
-
-    // The export is valid for any start, because log files are deleted only when the tables no longer need them.
-    ReadOnlyMemory<byte> IRaftTables.Export(long start) => Export();
-
-    void IRaftTables.Import(long start, ReadOnlyMemory<byte> tables) => ImportAsync(tables).GetAwaiter().GetResult();
+    void IRaftTables.Import(ReadOnlyMemory<byte> tables) => ImportAsync(tables).GetAwaiter().GetResult();
 
     public async ValueTask DisposeAsync()
     {
@@ -240,7 +224,7 @@ internal sealed class GroupMetadata : IRaftTables, IAsyncDisposable
         await SaveChangedAsync().ConfigureAwait(false);
     }
 
-    private async Task SaveAppliedAsync()
+    internal async Task SaveAppliedAsync()
     {
         using var turn = await SemaphoreTurn.TakeAsync(_saving).ConfigureAwait(false);
         var snapshot = _tables.TakeUnsaved(out var changed);

@@ -62,12 +62,7 @@ internal sealed class MetadataLog : IDisposable
         _commitTimeout = commitTimeout;
         _time = time;
         _logger = logger;
-        _delayTimer = time.CreateTimer(
-            static log => ((MetadataLog)log!).ProposeDelayed(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        _delayTimer = time.CreateTimer(_ => ProposeDelayed(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var live = tables.Live;
         Commits = new(
             new TableCommit(this, live.Topics),

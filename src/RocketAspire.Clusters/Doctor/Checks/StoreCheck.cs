@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Health;
 
@@ -21,7 +20,7 @@ internal static class StoreCheck
                 Name,
                 known.Count,
                 free > 0
-                    ? $"{DoctorChecks.Count(known.Count, "store")} can be written; at least {Megabytes(free)} are free"
+                    ? $"{DoctorChecks.Count(known.Count, "store")} can be written; at least {MemoryCheck.Megabytes(free)} are free"
                     : $"there is room on the disk of {DoctorChecks.Count(known.Count, "store")}"
             );
     }
@@ -64,13 +63,11 @@ internal static class StoreCheck
             }
 
             const string MakeRoom = "make room there, or put the store on another disk with --data-path";
-            var room = $"{Megabytes(store.FreeBytes)} are free for {b.Name} at {store.Path}";
+            var room = $"{MemoryCheck.Megabytes(store.FreeBytes)} are free for {b.Name} at {store.Path}";
             if (store.FreeBytes < LeastBytes) yield return DoctorFinding.Fail(Name, room, MakeRoom);
             else if (store.FreeBytes < ComfortableBytes) yield return DoctorFinding.Warn(Name, "only " + room, MakeRoom);
         }
 
         if (OfDisk(b.Name, b.Runtime, key => b.InForce?.Get(key) ?? b.Node.Conf.Get(key)) is { } ofDisk) yield return ofDisk;
     }
-
-    private static string Megabytes(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes >> 20} MB");
 }

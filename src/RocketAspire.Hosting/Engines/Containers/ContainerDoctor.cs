@@ -1,9 +1,7 @@
-using System.Net;
 using System.Runtime.InteropServices;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Production.Programs;
-using RocketAspire.Production.Targets.Compose;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -62,18 +60,20 @@ internal sealed class ContainerDoctor(ContainerProgram program, ContainerImage i
 
     private async Task<IReadOnlyList<DoctorFinding>> ReachAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
-        (string Name, string Address)[] all =
+        (string Name, string Address, string Host, int Port)[] all =
         [
-            .. topology.NameServers.Select(n => (n.Name, n.Address)),
-            .. topology.Brokers.Select(b => (b.Name, b.Address)),
+            .. topology.NameServers.Select(n => (n.Name, n.Address, n.Host, n.Port)),
+            .. topology.Brokers.Select(b => (b.Name, b.Address, b.Host, b.ListenPort)),
         ];
-        var listening = await Task.WhenAll(all.Select(n => IsListeningAsync(n.Address, cancellationToken))).ConfigureAwait(false);
+        var tries = all.Select(
+            n => FactsCollector.WhyUnreachableAsync(n.Host, n.Port, ConnectLimit, TimeProvider.System, cancellationToken));
+        var problems = await Task.WhenAll(tries).ConfigureAwait(false);
         // A closed port says nothing about the network. Other checks report a node that is down.
-        var nodes = all.Where((_, i) => listening[i]).ToArray();
+        var nodes = all.Where((_, i) => problems[i] is null).ToArray();
         if (nodes.Length == 0) return [];
         var findings = new List<DoctorFinding>();
         var asked = 0;
-        foreach (var (name, _) in all.DistinctBy(static n => n.Name))
+        foreach (var name in all.Select(static n => n.Name).Distinct())
         {
             var answer = await program
                 .RunAsync(
@@ -95,19 +95,5 @@ internal sealed class ContainerDoctor(ContainerProgram program, ContainerImage i
         [
             .. findings.OrOk("containers", asked, $"{DoctorChecks.Count(asked, "container")} reach each node at its advertised address"),
         ];
-    }
-
-    private static async Task<bool> IsListeningAsync(string address, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ConnectLimit);
-        try
-        {
-            return await EngineLocation.IsOpenAsync(IPEndPoint.Parse(address), limit.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
     }
 }

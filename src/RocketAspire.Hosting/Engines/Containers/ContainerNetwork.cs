@@ -112,10 +112,8 @@ internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, stri
             );
         }
         var outward = OutwardAddress()
-            ?? throw new RocketMQSettingException(
-                "--engine container: this machine has no address that containers reach; name one with --host ADDRESS",
-                RocketMQSettingException.Machine
-            );
+            ?? throw RocketMQSettingException.OfMachine(
+                "--engine container: this machine has no address that containers reach; name one with --host ADDRESS");
         return new(
             ContainerReach.Published,
             outward,

@@ -181,8 +181,7 @@ internal sealed class ContainerNodes : NodeEngine
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RocketMQSettingException(
-                $"the containers' settings can't be written: {e.Message.ReplaceLineEndings(" ")}", RocketMQSettingException.Machine);
+            throw RocketMQSettingException.OfMachine("the containers' settings can't be written", e);
         }
     }
 
@@ -201,7 +200,7 @@ internal sealed class ContainerNodes : NodeEngine
     private List<int> SharedPorts(ClusterTopology topology)
     {
         if (PortCheck.FirstTaken(topology, RocketMQSettings.Loopback) is { } taken)
-            throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
+            throw RocketMQSettingException.OfMachine(taken);
         List<int> ports = [.. topology.NodePorts().Select(static port => port.Port)];
         _dashboardPortTaken = DashboardPortTaken();
         if (_containers.HasDashboard && _dashboardPortTaken is null) ports.Add(ApacheDashboard.Port);

@@ -50,7 +50,7 @@ internal sealed record ContainerProgram(string Name)
     public async Task<ProgramAnswer> RunAsync(IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancellationToken = default)
     {
         var answer = await new OuterProgram([Name], limit) { Token = cancellationToken }.AskAsync(arguments).ConfigureAwait(false);
-        if (answer.IsMissing) throw new RocketMQSettingException($"--engine container: {Name} is gone", RocketMQSettingException.Machine);
+        if (answer.IsMissing) throw RocketMQSettingException.OfMachine($"--engine container: {Name} is gone");
         return answer;
     }
 

@@ -68,10 +68,8 @@ internal sealed class ContainerSlot(ContainerProgram program, Caretaker caretake
             }
             held.Dispose();
         }
-        throw new RocketMQSettingException(
-            $"--engine container: all {Slots} networks 10.{SecondByte}.N.0/24 are taken on this machine; use --network host",
-            RocketMQSettingException.Machine
-        );
+        throw RocketMQSettingException.OfMachine(
+            $"--engine container: all {Slots} networks 10.{SecondByte}.N.0/24 are taken on this machine; use --network host");
     }
 
     /// <param name="last">The last byte, from 2 to 127; 1 is the host's.</param>

@@ -76,10 +76,8 @@ internal sealed record JavaRuntime(string Executable, int Major)
             throw new RocketMQSettingException($"--engine distribution: {executable} can't be run: {answer.StartFailure}");
         if (answer.IsLate)
         {
-            throw new RocketMQSettingException(
-                $"--engine distribution: {executable} -version did not answer within {java.LimitSeconds} s",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine(
+                $"--engine distribution: {executable} -version did not answer within {java.LimitSeconds} s");
         }
 
         // Java prints its version on standard error.

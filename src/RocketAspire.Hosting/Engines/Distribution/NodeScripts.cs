@@ -49,10 +49,7 @@ internal static class NodeScripts
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RocketMQSettingException(
-                $"the script that starts {started} can't be written: {e.Message.ReplaceLineEndings(" ")}",
-                RocketMQSettingException.Machine
-            );
+            throw RocketMQSettingException.OfMachine($"the script that starts {started} can't be written", e);
         }
     }
 

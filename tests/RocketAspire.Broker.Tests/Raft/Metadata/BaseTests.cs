@@ -21,7 +21,7 @@ public sealed class BaseTests
             await node.ConfirmAsync();
             Assert.InRange(node.Metadata.OldestNeededOffset, 1, 1000);
             Assert.Equal(0, await node.Store.DeleteBeforeAsync(long.MaxValue));
-            await node.Metadata.SaveAsync();
+            await node.SaveAsync();
             node.Fill(1);
             await node.ConfirmAsync();
             Assert.Equal(node.Store.MaxPhysicalOffset, node.Metadata.OldestNeededOffset);
@@ -135,7 +135,7 @@ public sealed class BaseTests
             node.Fill(3);
             Assert.Null(await node.PutTopicAsync("later"));
             await node.ConfirmAsync();
-            await node.Metadata.SaveAsync();
+            await node.SaveAsync();
             await node.Store.DeleteBeforeAsync(long.MaxValue);
         }
 
@@ -227,7 +227,7 @@ public sealed class BaseTests
         leader.Fill(3);
         await MetadataLife.LiveAsync(leader, new Random(5), 10, []);
         await leader.ConfirmAsync();
-        await leader.Metadata.SaveAsync();
+        await leader.SaveAsync();
         Assert.True(await leader.Store.DeleteBeforeAsync(long.MaxValue) > 0);
         return leader;
     }

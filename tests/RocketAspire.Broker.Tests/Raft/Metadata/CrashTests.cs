@@ -49,7 +49,7 @@ public sealed class CrashTests
         await using (var node = await MetadataNode.LeaderAsync(device))
         {
             await MetadataLife.LiveAsync(node, new Random(6), 20, []);
-            await node.Metadata.SaveAsync();
+            await node.SaveAsync();
             await MetadataLife.LiveAsync(node, new Random(7), 20, []);
             await node.ConfirmAsync();
         }
@@ -103,7 +103,7 @@ public sealed class CrashTests
             for (var i = 0; i < 3 && !device.IsOff; i++)
             {
                 await MetadataLife.LiveAsync(node, random, Changes / 3, answered, () => device.IsOff);
-                await node.Metadata.SaveAsync();
+                await node.SaveAsync();
             }
         }
         catch (IOException)

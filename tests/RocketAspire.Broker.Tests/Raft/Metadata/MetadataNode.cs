@@ -192,6 +192,13 @@ internal sealed class MetadataNode : IAsyncDisposable
         Assert.Equal(Picture(other.Metadata.Committed), Picture(Live));
     }
 
+    /// <summary>Saves the tables with everything that is committed now.</summary>
+    public async Task SaveAsync()
+    {
+        await Metadata.WaitAppliedAsync(Store.DispatchedOffset);
+        await Metadata.SaveAppliedAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Metadata.DisposeAsync();
