@@ -105,8 +105,12 @@ public sealed class SingleFaultTests
         await using var server = await ServerAsync();
         var options = Consumer(server, "orders", "workers") with { Orderly = isOrdered };
         var receivers = new ConcurrentDictionary<int, bool>();
-        await using var first = await AnswerAsync(options, message => receivers.TryAdd(1, true) ? Note(message) : default);
-        await using var second = await AnswerAsync(options, message => receivers.TryAdd(2, true) ? Note(message) : default);
+        ValueTask<RocketMQConsumer> StartAsync(int number) => AnswerAsync(
+            options with { InstanceName = $"worker{number}" }, message => receivers.TryAdd(number, true) ? Note(message) : default);
+        // The later member takes the queue, while the broker still holds a pull of the earlier one.
+        await using var earlier = await StartAsync(2);
+        await using var later = await StartAsync(1);
+        await Eventually.TrueAsync("the queue's handover", () => earlier.Queues.Count == 0);
         var fault = server.AddFault(RocketMQFaults.TwoInstances, "orders");
 
         await SendAsync(server, "a");

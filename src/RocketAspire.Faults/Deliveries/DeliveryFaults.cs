@@ -62,7 +62,7 @@ internal sealed class DeliveryFaults(IDeliveryPlan plan)
         {
             case RequestCode.GetConsumerListByGroup:
                 return request.ExtFields["consumerGroup"] is { } group && broker.Member(group, connection) is { ClientId: var id }
-                    && _pulls.Takeovers.IsAlone(group, id)
+                    && _pulls.Takeovers.TellsThatAlone(group, id)
                     ? request.CreateResponse(ResponseCode.Success, body: new ConsumerIdList([id]).Encode())
                     : await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
             case RequestCode.AckMessage or RequestCode.BatchAckMessage:

@@ -22,9 +22,11 @@ internal sealed class PercentPlan : IDeliveryPlan
 
     public bool IsActive => DuplicatePercent > 0 || ReorderPercent > 0;
 
+    public bool HasLeft(DeliveryFault fault) => PercentOf(fault) > 0;
+
     public bool Takes(DeliveryFault fault, OutgoingDelivery delivery)
     {
-        var percent = fault switch { DeliveryFault.Redelivery => DuplicatePercent, DeliveryFault.Reordering => ReorderPercent, _ => 0 };
+        var percent = PercentOf(fault);
         var record = delivery.Record;
         if (percent == 0 || record.ReconsumeTimes > 0 || TopicNames.IsSystem(delivery.Topic)) return false;
         var queue = (fault, delivery.Group, record.Topic, record.QueueId);
@@ -43,4 +45,7 @@ internal sealed class PercentPlan : IDeliveryPlan
     public void Delivered(OutgoingDelivery delivery)
     {
     }
+
+    private double PercentOf(DeliveryFault fault) =>
+        fault switch { DeliveryFault.Redelivery => DuplicatePercent, DeliveryFault.Reordering => ReorderPercent, _ => 0 };
 }

@@ -1,5 +1,6 @@
 using RocketAspire.Broker;
 using RocketAspire.Broker.Clients;
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -99,13 +100,18 @@ internal sealed class PullFaults(IDeliveryPlan plan)
         var group = deliveries[0].Group;
         if (Takeovers.IsAlone(group, member.ClientId) || member.LastHeartbeat?.MessageModel == "BROADCASTING") return;
         if (broker.Node.Consumers.Clients(group).Find(client => client.ClientId != member.ClientId) is not { } other) return;
+        if (!plan.HasLeft(DeliveryFault.TwoInstances)) return;
         // The lock of an ordered queue keeps the other member out.
-        if (deliveries.Find(one => plan.Takes(DeliveryFault.TwoInstances, one)) is { } shared
-            && await IfUnorderedAsync(member, group).ConfigureAwait(false) is not null)
-        {
+        if (await IfUnorderedAsync(member, group).ConfigureAwait(false) is not { } info) return;
+        if (HasGivenUp(info, new(deliveries[0].Record.Topic, broker.Name, deliveries[0].Record.QueueId))) return;
+        if (deliveries.Find(one => plan.Takes(DeliveryFault.TwoInstances, one)) is { } shared)
             await Takeovers.BeginAsync(member.ClientId, other, broker.Name, shared).ConfigureAwait(false);
-        }
     }
+
+    /// <summary>Such a member still gets the answer to its held pull, and drops it. Only push consumers list their queues.</summary>
+    private static bool HasGivenUp(ConsumerRunningInfo member, MessageQueue queue) =>
+        member.Properties.GetValueOrDefault("PROP_CONSUME_TYPE") == "CONSUME_PASSIVELY"
+        && !member.Queues.Any(one => one.Key == queue && !one.Value.Droped);
 
     private static RemotingCommand WithoutMessages(RemotingCommand request, RemotingCommand response)
     {

@@ -21,10 +21,21 @@ internal sealed class Takeovers(IDeliveryPlan plan)
     /// <summary>How many messages wait for a second member.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Whether this member has heard that it is alone in its group.</summary>
+    /// <summary>Whether this member is to take all queues of its group.</summary>
     public bool IsAlone(string group, string clientId)
     {
-        lock (_gate) return _byGroup.GetValueOrDefault(group) is { Users: > 0 } running && running.Other.ClientId == clientId;
+        lock (_gate) return RunningFor(group, clientId) is not null;
+    }
+
+    /// <summary>The same, for a member that asks who is in its group.</summary>
+    public bool TellsThatAlone(string group, string clientId)
+    {
+        lock (_gate)
+        {
+            if (RunningFor(group, clientId) is not { } takeover) return false;
+            takeover.IsKnown = true;
+            return true;
+        }
     }
 
     /// <summary>Returns when the owner's answer may go out.</summary>
@@ -53,11 +64,13 @@ internal sealed class Takeovers(IDeliveryPlan plan)
     {
         lock (_gate)
         {
-            if (_byGroup.GetValueOrDefault(deliveries[0].Group) is not { Users: > 0 } takeover || takeover.Other.ClientId != clientId)
-                return;
+            if (RunningFor(deliveries[0].Group, clientId) is not { IsKnown: true } takeover) return;
             foreach (var one in deliveries) takeover.Got((brokerName, one.Record.PhysicalOffset)).TrySetResult();
         }
     }
+
+    private Takeover? RunningFor(string group, string clientId) =>
+        _byGroup.GetValueOrDefault(group) is { Users: > 0 } running && running.Other.ClientId == clientId ? running : null;
 
     private static void Notify(Takeover takeover, string group) => takeover.Other.Connection.SendOneway(
         RemotingCommand.CreateRequest(RequestCode.NotifyConsumerIdsChanged, new ConsumerGroupRequestHeader(group).ToExtFields()));
@@ -82,6 +95,9 @@ internal sealed class Takeovers(IDeliveryPlan plan)
 
         /// <summary>How many messages need the takeover to last.</summary>
         public int Users { get; set; }
+
+        /// <summary>Until the member knows of the takeover, it only gets answers for queues that it has given up, and drops them.</summary>
+        public bool IsKnown { get; set; }
 
         /// <summary>Completes when the member gets the message.</summary>
         public TaskCompletionSource Got((string Broker, long Place) message) =>

@@ -33,6 +33,11 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
         fault.Effect = effect;
     }
 
+    public bool HasLeft(DeliveryFault fault)
+    {
+        lock (_gate) return _faults.Exists(one => one.Kind == KindOf(fault) && one.Message is null);
+    }
+
     public bool Takes(DeliveryFault fault, OutgoingDelivery delivery) =>
         ledger.Track(delivery.Topic, delivery.Record) is { } message
         && Take(KindOf(fault), message, delivery.Record, delivery.Group) is not null;
