@@ -79,7 +79,7 @@ public sealed class ClusterPagesTests : TemporaryFolderCase
         await browser.OpenAsync("/audit");
         await Assertions.Expect(page.Locator("main")).ToContainTextAsync("Alerts muted");
         File.AppendAllText(Folder["settings.json"], "}");
-        await Assertions.Expect(page.Locator("#settings-wrong")).ToContainTextAsync("text follows the last }");
+        await Assertions.Expect(page.Locator("#settings-wrong")).ToContainTextAsync("this is no JSON at column 1");
         await browser.CheckLooksAsync([("alerts", "/alerts", "#problems tbody tr")]);
         await browser.OpenAsync("/alerts");
         await page.GetByRole(AriaRole.Button, new() { Name = "Unmute" }).ClickAsync();

@@ -1,6 +1,5 @@
 using RocketAspire.Broker;
 using RocketAspire.Broker.Clients;
-using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;

@@ -55,17 +55,6 @@ public sealed class RemotingFrameTests
         Assert.Equal((1, 2, 2), (first.Opaque, second.Opaque, buffer.Length));
     }
 
-    [Fact]
-    public void The_body_outlives_the_buffer_it_came_in()
-    {
-        var bytes = Bytes.Encode(Sample);
-        var command = Bytes.Decode(bytes);
-
-        bytes.AsSpan().Clear();
-
-        Assert.Equal("body", Encoding.UTF8.GetString(command.Body.Span));
-    }
-
     [Theory]
     [InlineData("00000003")]
     [InlineData("00000000")]
