@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 
@@ -56,7 +55,7 @@ internal static class MatrixMethods
             new TopicConfig { TopicName = cell.Name, ReadQueueNums = 3, WriteQueueNums = 3 },
             new SubscriptionGroupConfig { GroupName = cell.Name, ConsumeEnable = false },
             new UserInfo(parameter.Member.Name == "CreateAsync" ? cell.New : cell.Name, "second-secret", UserInfo.Normal, UserInfo.Enable),
-            new CreateAccessConfigRequestHeader { AccessKey = cell.Name, SecretKey = "second-secret" },
+            new AclAccountInfo(cell.Name),
             parameter.Member.DeclaringType == typeof(BrokerAdmin)
                 ? new Dictionary<string, string> { ["fileReservedTime"] = $"{cell.Number}" }
                 : new Dictionary<string, string> { ["orderMessageEnable"] = "false" },
@@ -71,6 +70,7 @@ internal static class MatrixMethods
             "nameServer" => cell.Cluster.Whole,
             "topic" or "group" or "from" or "username" or "accessKey" or "space" or "name" or "cluster" or "value" => cell.Name,
             "to" => cell.Other,
+            "secretKey" => "second-secret",
             "key" or "idOrKey" => MatrixSubjects.Key,
             "uniqueId" => cell.MessageId,
             "clientId" => cell.Client,
