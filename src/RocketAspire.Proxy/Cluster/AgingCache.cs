@@ -6,7 +6,7 @@ namespace RocketAspire.Proxy.Cluster;
 /// Caches values by name and reloads them when they are too old. While a reload fails, the old value stays in use. A missing value is
 /// cached for a second.
 /// </summary>
-internal sealed class AgingCache<T>(TimeSpan maxAge, TimeProvider time, Func<string, CancellationToken, Task<T?>> load)
+internal sealed class AgingCache<T>(TimeSpan maxAge, TimeProvider time, Func<string, Task<T?>> load)
     where T : class
 {
     private const int MaxEntries = 20_000;
@@ -30,7 +30,7 @@ internal sealed class AgingCache<T>(TimeSpan maxAge, TimeProvider time, Func<str
         {
             var limit = entry.Value is null ? MissMaxAge : atMost ?? maxAge;
             if (entry.IsKnown && time.GetElapsedTime(entry.At) < limit) return entry.Value;
-            if (entry.Loading is not { IsCompleted: false }) entry.Loading = load(key, CancellationToken.None);
+            if (entry.Loading is not { IsCompleted: false }) entry.Loading = load(key);
             loading = entry.Loading;
         }
 

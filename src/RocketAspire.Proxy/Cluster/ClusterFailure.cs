@@ -1,4 +1,4 @@
-using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Proxy.Cluster;
@@ -6,12 +6,5 @@ namespace RocketAspire.Proxy.Cluster;
 internal static class ClusterFailure
 {
     /// <summary>Whether a node was unreachable or its answer unreadable, which is no fault of this proxy.</summary>
-    public static bool Matches(Exception e) =>
-        e
-            is RocketMQException
-                or RemotingConnectException
-                or RemotingSendException
-                or RemotingTimeoutException
-                or FastJsonException
-                or TimeoutException;
+    public static bool Matches(Exception e) => Failures.IsCluster(e) || e is FastJsonException or TimeoutException;
 }

@@ -195,18 +195,17 @@ internal sealed class ClusterKnowledge
 
     /// <summary>Asks the name servers for a master's address; null when they know none.</summary>
     public async Task<string?> LoadMasterAsync(string brokerName) =>
-        (await LoadClusterAsync(Everything, CancellationToken.None).ConfigureAwait(false))!
+        (await LoadClusterAsync(Everything).ConfigureAwait(false))!
             .BrokerAddrTable.GetValueOrDefault(brokerName)?.MasterAddress;
 
     /// <summary>Asks the brokers of a route for the topic's settings; null when they don't have the topic.</summary>
-    public Task<TopicConfig?> LoadTopicAsync(string topic, TopicRouteData route, CancellationToken cancellationToken) =>
+    public Task<TopicConfig?> LoadTopicAsync(string topic, TopicRouteData route) =>
         FirstAsync(
             route.BrokerDatas.SelectMany(Informed),
             RequestCode.GetTopicConfig,
             new TopicRequestHeader(topic).ToExtFields(),
             ResponseCode.TopicNotExist,
-            TopicConfig.Decode,
-            cancellationToken
+            TopicConfig.Decode
         );
 
     private static TopicRoute RouteOfTemplate(TopicRouteData template)
@@ -221,22 +220,22 @@ internal sealed class ClusterKnowledge
 
     private bool IsMadeByMessages(string topic) => _options.CreatesTopics && !topic.StartsWith('%');
 
-    private async Task<ClusterInfo?> LoadClusterAsync(string key, CancellationToken cancellationToken)
+    private async Task<ClusterInfo?> LoadClusterAsync(string key)
     {
-        var info = await _admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
+        var info = await _admin.GetClusterInfoAsync(CancellationToken.None).ConfigureAwait(false);
         foreach (var broker in info.BrokerAddrTable.Values)
             foreach (var address in broker.BrokerAddrs.Values) _names.Learn(address, broker.BrokerName);
         return info;
     }
 
-    private async Task<TopicConfig?> LoadTopicAsync(string topic, CancellationToken cancellationToken) =>
-        await _routes.GetAsync(topic, cancellationToken).ConfigureAwait(false) is { } route
-            ? await LoadTopicAsync(topic, route, cancellationToken).ConfigureAwait(false)
+    private async Task<TopicConfig?> LoadTopicAsync(string topic) =>
+        await _routes.GetAsync(topic, CancellationToken.None).ConfigureAwait(false) is { } route
+            ? await LoadTopicAsync(topic, route).ConfigureAwait(false)
             : null;
 
-    private async Task<SubscriptionGroupConfig?> LoadGroupAsync(string group, CancellationToken cancellationToken)
+    private async Task<SubscriptionGroupConfig?> LoadGroupAsync(string group)
     {
-        var cluster = await _cluster.GetAsync(Everything, cancellationToken).ConfigureAwait(false);
+        var cluster = await _cluster.GetAsync(Everything, CancellationToken.None).ConfigureAwait(false);
         List<string> nodes = [.. cluster!.BrokerAddrTable.Values.SelectMany(Informed)];
         // While no broker can be asked, the group may exist all the same, and keep order.
         if (nodes.Count == 0) throw new RocketMQBrokerNotFoundException(null);
@@ -245,8 +244,7 @@ internal sealed class ClusterKnowledge
                 RequestCode.GetSubscriptiongroupConfig,
                 new GroupRequestHeader(group).ToExtFields(),
                 ResponseCode.SubscriptionGroupNotExist,
-                SubscriptionGroupConfig.Decode,
-                cancellationToken
+                SubscriptionGroupConfig.Decode
             )
             .ConfigureAwait(false);
     }
@@ -261,8 +259,7 @@ internal sealed class ClusterKnowledge
         int code,
         ExtFields fields,
         int missing,
-        Decoder<T> decode,
-        CancellationToken cancellationToken
+        Func<ReadOnlySpan<byte>, T> decode
     )
         where T : class
     {
@@ -272,7 +269,7 @@ internal sealed class ClusterKnowledge
             try
             {
                 var answer = await _connection
-                    .AskAsync(address, RemotingCommand.CreateRequest(code, fields), cancellationToken)
+                    .AskAsync(address, RemotingCommand.CreateRequest(code, fields), CancellationToken.None)
                     .ConfigureAwait(false);
                 if (answer.Code == ResponseCode.Success) return decode(answer.Body.Span);
                 failure = answer.Code == missing ? failure : new RocketMQResponseException(address, code, answer.Code, answer.Remark);
@@ -285,6 +282,4 @@ internal sealed class ClusterKnowledge
 
         return failure is null ? null : throw failure;
     }
-
-    private delegate T Decoder<out T>(ReadOnlySpan<byte> body);
 }

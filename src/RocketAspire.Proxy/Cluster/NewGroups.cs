@@ -21,39 +21,27 @@ internal sealed class NewGroups(ClusterKnowledge cluster)
             {
                 return;
             }
+
+            var group = new SubscriptionGroupConfig { GroupName = subscription.Group.Name, ConsumeMessageOrderly = true };
             if (isLite)
             {
-                await MakeLiteAsync(subscription, cancellationToken).ConfigureAwait(false);
-                return;
+                var topic = subscription.Subscriptions[0].Topic.Name;
+                await cluster.EnsureTopicAsync(topic, MessageType.Lite, cancellationToken).ConfigureAwait(false);
+                group = group with { Attributes = new(StringComparer.Ordinal) { ["+" + GroupAttributes.LiteBindTopic] = topic } };
+            }
+            else
+            {
+                foreach (var entry in subscription.Subscriptions)
+                {
+                    if (!(await cluster.KindsAsync(entry.Topic.Name, cancellationToken).ConfigureAwait(false)).IsOrdered) return;
+                }
             }
 
-            foreach (var entry in subscription.Subscriptions)
-            {
-                if (!(await cluster.KindsAsync(entry.Topic.Name, cancellationToken).ConfigureAwait(false)).IsOrdered) return;
-            }
-            await cluster
-                .CreateAsync(new SubscriptionGroupConfig { GroupName = subscription.Group.Name, ConsumeMessageOrderly = true })
-                .ConfigureAwait(false);
+            await cluster.CreateAsync(group).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {
             // The brokers then create the group with their defaults.
         }
-    }
-
-    private async Task MakeLiteAsync(Subscription subscription, CancellationToken cancellationToken)
-    {
-        var topic = subscription.Subscriptions[0].Topic.Name;
-        await cluster.EnsureTopicAsync(topic, MessageType.Lite, cancellationToken).ConfigureAwait(false);
-        await cluster
-            .CreateAsync(
-                new SubscriptionGroupConfig
-                {
-                    GroupName = subscription.Group.Name,
-                    ConsumeMessageOrderly = true,
-                    Attributes = new(StringComparer.Ordinal) { ["+" + GroupAttributes.LiteBindTopic] = topic },
-                }
-            )
-            .ConfigureAwait(false);
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Client.Popping;
 using RocketAspire.Protocol.Headers;
@@ -90,9 +89,8 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
         var answer = await AskAsync(handle, RequestCode.ConsumerSendMsgBack, header.ToExtFields(), isRepeatable: false, cancellationToken)
             .ConfigureAwait(false);
         if (answer is null) return NoBroker(handle);
-        if (answer.Code != ResponseCode.Success) return Statuses.Of(answer.Code, answer.Remark);
-        await AcknowledgeAsync(group, topic, handle, cancellationToken).ConfigureAwait(false);
-        return Statuses.Of(answer.Code, answer.Remark ?? answer.Code.ToString(CultureInfo.InvariantCulture));
+        if (answer.Code == ResponseCode.Success) await AcknowledgeAsync(group, topic, handle, cancellationToken).ConfigureAwait(false);
+        return Statuses.Of(answer.Code, answer.Remark);
     }
 
     /// <summary>Asks the handle's master. If that one has just died, it asks its successor. Returns null when there is no master.</summary>

@@ -63,7 +63,7 @@ internal sealed class CachedCluster
 
     private async Task<string?> LoadTypeAsync(string topic) =>
         await RouteAsync(topic, CancellationToken.None).ConfigureAwait(false) is { } route
-        && await _cluster.LoadTopicAsync(topic, route, CancellationToken.None).ConfigureAwait(false) is { } config
+        && await _cluster.LoadTopicAsync(topic, route).ConfigureAwait(false) is { } config
             ? config.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "NORMAL"
             : null;
 }
