@@ -16,7 +16,7 @@ internal static class AdminRegistration
         var settings = new SettingsSource<RocketMQClientSettings>(
             key is null ? "AddRocketMQAdmin" : "AddKeyedRocketMQAdmin", configuration, name, configure, static (from, to) => from.Bind(to),
             ClientKeys.Admin);
-        Registration.AddObservability(collection, settings, name, services => Configured(services, key));
+        Registration.AddObservability(collection, settings, services => Configured(services, key));
         if (!ServiceCalls.Add<RocketMQAdmin, SettingsSource<RocketMQClientSettings>>(collection, key, settings))
         {
             StartCheck.Add(collection, services => SettingsOf(services, key));

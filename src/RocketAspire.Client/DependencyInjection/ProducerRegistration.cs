@@ -20,7 +20,7 @@ internal static class ProducerRegistration
         var settings = new SettingsSource<RocketMQProducerSettings>(
             key is null ? "AddRocketMQProducer" : "AddKeyedRocketMQProducer", configuration, name, configureSettings,
             static (from, to) => from.Bind(to), ClientKeys.Producer);
-        Registration.AddObservability(collection, settings, name, services => Preview(services, key));
+        Registration.AddObservability(collection, settings, services => Preview(services, key));
         Registration.AddMemberServices(collection);
         collection.TryAddSingleton<RunningProducers>();
         // Only these options can contain a checker.

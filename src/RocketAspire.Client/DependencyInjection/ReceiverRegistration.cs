@@ -28,7 +28,7 @@ internal static class ReceiverRegistration
         }
 
         Registration.AddMemberServices(collection);
-        Registration.AddObservability(collection, settings, name);
+        Registration.AddObservability(collection, settings);
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.AddKeyedSingleton(key, (services, _) => RocketMQReceiver.Create(ToOptions(services, settings, configureOptions)));
         collection.TryAddKeyedSingleton<IRocketMQReceiver>(key, (services, _) => services.GetRequiredKeyedService<RocketMQReceiver>(key));

@@ -36,10 +36,10 @@ internal static class Registration
     }
 
     public static void AddObservability<T>(
-        IServiceCollection collection, SettingsSource<T> source, string name, Action<IServiceProvider>? preview = null)
+        IServiceCollection collection, SettingsSource<T> source, Action<IServiceProvider>? preview = null)
         where T : RocketMQClientSettings, new()
     {
-        var settings = source.AtRegistration;
+        var (settings, name) = (source.AtRegistration, source.Name);
         collection.AddSingleton(source.Reader with { Preview = preview });
         SettingsReportService.AddTo(collection);
         OpenTelemetryBaggage.Enable();
@@ -49,7 +49,7 @@ internal static class Registration
         if (settings.DisableHealthChecks) return;
         // One check per connection covers its producers and consumers.
         var check = $"RocketMQ_{name}";
-        if (collection.Any(service => service.ServiceType == typeof(RocketMQHealthCheck) && Equals(service.ServiceKey, check))) return;
+        if (ServiceCalls.Has<RocketMQHealthCheck>(collection, check)) return;
         collection.AddKeyedSingleton(check, (services, _) => new RocketMQHealthCheck(
             ClientOfCheck(services, source), name, services.GetService<RunningConsumers>(), services.GetService<RunningProducers>()));
         collection.AddHealthChecks().Add(new HealthCheckRegistration(

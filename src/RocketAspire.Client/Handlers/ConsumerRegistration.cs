@@ -20,7 +20,7 @@ internal sealed record ConsumerRegistration(
         var call = new ConsumerRegistration(
             type, new(type.Method, configuration, name, configureSettings, static (from, to) => from.Bind(to), ClientKeys.Consumer),
             configureOptions);
-        Registration.AddObservability(collection, call.Settings, name);
+        Registration.AddObservability(collection, call.Settings);
         Registration.AddMemberServices(collection);
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.TryAddSingleton<IRocketMQConsumers>(static services => services.GetRequiredService<RunningConsumers>());

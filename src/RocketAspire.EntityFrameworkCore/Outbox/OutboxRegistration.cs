@@ -11,18 +11,12 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>One call that adds an outbox. It is also the key of that outbox's services.</summary>
-/// <param name="key">The key of the producer; null: the application's default one.</param>
-internal sealed class OutboxRegistration(Type context, string connection, string? key)
+/// <param name="Key">The key of the producer; null: the application's default one.</param>
+internal sealed record OutboxRegistration(Type Context, string Connection, string? Key)
 {
     private const string Section = "Aspire:RocketMQ:Outbox";
 
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(10);
-
-    private Type Context => context;
-
-    private string Connection => connection;
-
-    private string? Key => key;
 
     /// <summary>Returns the outboxes of a context. A derived context has those of its base, unless it has its own.</summary>
     public static OutboxTarget[] TargetsOf(IServiceProvider services, Type context)
@@ -77,18 +71,18 @@ internal sealed class OutboxRegistration(Type context, string connection, string
     {
         var same = collection.Where(static service => service.ServiceType == typeof(OutboxRegistration))
             .Select(static service => (OutboxRegistration)service.ImplementationInstance!)
-            .Where(other => other.Context == context)
-            .FirstOrDefault(other => other.Key == key || other.Connection.Equals(connection, StringComparison.OrdinalIgnoreCase));
+            .Where(other => other.Context == Context)
+            .FirstOrDefault(other => other.Key == Key || other.Connection.Equals(Connection, StringComparison.OrdinalIgnoreCase));
         if (same is null) return;
         throw new InvalidOperationException(
-            $"{context.Name} already has an outbox for the connection {same.Connection}: keep one call for each connection, and add a "
+            $"{Context.Name} already has an outbox for the connection {same.Connection}: keep one call for each connection, and add a "
             + "further cluster with AddKeyedRocketMQOutbox");
     }
 
     private OutboxTarget CreateTarget(IServiceProvider services, RocketMQOutboxSettings settings, Type category) =>
-        new(services, new ContextSource(services, context), connection, key, settings)
+        new(services, new ContextSource(services, Context), Connection, Key, settings)
         {
-            IsDefault = key is null || services.GetServices<OutboxRegistration>().Count(other => other.Context == context) == 1,
+            IsDefault = Key is null || services.GetServices<OutboxRegistration>().Count(other => other.Context == Context) == 1,
             Logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(category),
         };
 
@@ -97,7 +91,7 @@ internal sealed class OutboxRegistration(Type context, string connection, string
         var target = TargetIn(services);
         if (target.Settings.DisableHealthChecks) return;
         options.Registrations.Add(new(
-            $"RocketMQ_outbox_{context.Name}_{connection}", new OutboxHealthCheck(target), null, [OutboxHealthCheck.Tag], HealthTimeout));
+            $"RocketMQ_outbox_{Context.Name}_{Connection}", new OutboxHealthCheck(target), null, [OutboxHealthCheck.Tag], HealthTimeout));
     }
 
     private OutboxTarget TargetIn(IServiceProvider services) => services.GetRequiredKeyedService<OutboxTarget>(this);
