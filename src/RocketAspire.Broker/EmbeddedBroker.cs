@@ -81,7 +81,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
         var deleted = new DeletedTopics(store, time);
         MasterSlave = _raft is not null ? null : Started(ReplicationFactory.Create(
             ReplicationSettings.From(options, client, deleted.WasDeletedAfter, ends => LimitProgressAsync(tables, ends)),
-            store, Tables, client, device, time, loggerFactory));
+            store, Tables.All, table => table == Tables.Topics || table == Tables.Groups, client, device, time, loggerFactory));
         Replication = _raft ?? (IReplication)MasterSlave!;
         var stats = Started(new BrokerStats(options.ClusterName, time));
         var measurements = new Measurements(new BrokerCounters(stats), stats, Started(new EventMetrics(address)));

@@ -12,6 +12,9 @@ namespace RocketAspire.Broker.Replication;
 internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageStore store, ReplicationOptions options, TimeProvider time)
     : IDisposable
 {
+    // Most bytes of log in one transfer. An Apache slave takes just under 4 MiB.
+    private const int TransferBytes = 256 * 1024;
+
     private readonly SemaphoreSlim _sending = new(1, 1);
     private readonly byte[] _reports = new byte[HaWire.ReportSize * 512];
     private int _reportBytes;
@@ -58,7 +61,7 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
         Task[] loops = [ReadReportsAsync(onAck, ending.Token), SendLogAsync(ending.Token), KeepAliveAsync(ending.Token)];
         var first = await Task.WhenAny(loops).ConfigureAwait(false);
         await ending.CancelAsync().ConfigureAwait(false);
-        Close(cancellationToken.IsCancellationRequested ? "this node stops" : Reason(first));
+        Close(cancellationToken.IsCancellationRequested ? "this node stops" : WhyEnded(first, "slave"));
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return _closeReason!;
     }
@@ -76,9 +79,10 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
         _sending.Dispose();
     }
 
-    private static string Reason(Task ended) => ended.Exception?.InnerException switch
+    /// <summary>Why a loop at either end of an HA socket has ended, as a message for users.</summary>
+    public static string WhyEnded(Task ended, string peer) => ended.Exception?.InnerException switch
     {
-        null => "closed by the slave",
+        null => $"closed by the {peer}",
         IOException { InnerException: SocketException e } => $"the connection broke ({e.SocketErrorCode})",
         var e => e.Message,
     };
@@ -105,7 +109,7 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
 
     private async Task SendLogAsync(CancellationToken cancellationToken)
     {
-        var buffer = new byte[HaWire.TransferHeaderSize + options.HaTransferBatchBytes];
+        var buffer = new byte[HaWire.TransferHeaderSize + TransferBytes];
         while (true)
         {
             var size = store.ReadRaw(_next, buffer.AsSpan(HaWire.TransferHeaderSize));

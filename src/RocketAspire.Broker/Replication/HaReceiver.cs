@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
@@ -46,12 +45,7 @@ internal sealed class HaReceiver(Stream stream, MessageStore store, ReplicationO
         await ending.CancelAsync().ConfigureAwait(false);
         await stream.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return cancellationToken.IsCancellationRequested ? "this node goes on elsewhere or stops" : first.Exception?.InnerException switch
-        {
-            null => "closed by the master",
-            IOException { InnerException: SocketException e } => $"the connection broke ({e.SocketErrorCode})",
-            var e => e.Message,
-        };
+        return cancellationToken.IsCancellationRequested ? "this node goes on elsewhere or stops" : HaConnection.WhyEnded(first, "master");
     }
 
     public void Dispose()

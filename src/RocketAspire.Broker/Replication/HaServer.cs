@@ -34,11 +34,7 @@ internal sealed class HaServer(
 
     public SlaveTickets Tickets { get; } = new(time);
 
-    /// <inheritdoc cref="SlaveAcks.Expect"/>
-    public void Expect(long slaveId, long offset) => acks.Expect(slaveId, offset);
-
-    /// <inheritdoc cref="SlaveAcks.ExpectOnce"/>
-    internal void ExpectOnce(long slaveId, long offset) => acks.ExpectOnce(slaveId, offset);
+    public SlaveAcks Acks => acks;
 
     /// <summary>Binds the port. Slaves may connect, but are served only after <see cref="Accept"/>.</summary>
     /// <exception cref="RemotingBindException">One line with the address and the setting.</exception>

@@ -4,9 +4,6 @@ namespace RocketAspire.Broker.Replication;
 
 internal enum ReplicationRole
 {
-    /// <summary>Takes part in no replication: no slave connects, and writers wait for none.</summary>
-    Standalone,
-
     /// <summary>Takes writes and streams its log to slaves.</summary>
     Master,
 

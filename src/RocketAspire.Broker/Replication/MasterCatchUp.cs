@@ -102,8 +102,8 @@ internal sealed class MasterCatchUp(
         if (told is ReplicationAction.StreamFrom { Offset: var from } && _gate.State == GateState.Open)
         {
             // Before writers are let in, so that the first of them already waits for this slave.
-            if (_opened) server.ExpectOnce(request.BrokerId, from);
-            else server.Expect(request.BrokerId, from);
+            if (_opened) server.Acks.ExpectOnce(request.BrokerId, from);
+            else server.Acks.Expect(request.BrokerId, from);
         }
         await OpenIfReleasedAsync(request.Log.LastTerm).ConfigureAwait(false);
         if (told is ReplicationAction.Refuse refuse) SayRefused(request.BrokerId, refuse.Reason);

@@ -54,12 +54,9 @@ internal sealed class MasterGate(GateState state, int slavesExpected, int slaves
         Forget(now);
         switch (decided)
         {
-            case ReplicationAction.StreamFrom or ReplicationAction.ResetSlave:
-                // It has nothing that this master lacks.
-                _heard[slaveId] = new(slave.LastTerm, slave.MaxOffset, HasMore: false, now);
-                return TryOpen(slaveId, decided);
-            case ReplicationAction.CopyBackToMaster:
-                _heard[slaveId] = new(slave.LastTerm, slave.MaxOffset, HasMore: true, now);
+            case ReplicationAction.StreamFrom or ReplicationAction.ResetSlave or ReplicationAction.CopyBackToMaster:
+                // Only a slave that is to copy back has something that this master lacks.
+                _heard[slaveId] = new(slave.LastTerm, slave.MaxOffset, HasMore: decided is ReplicationAction.CopyBackToMaster, now);
                 return TryOpen(slaveId, decided);
             case ReplicationAction.Refuse refuse:
                 Reason = $"slave {slaveId} can't be agreed with: {refuse.Reason}";

@@ -10,24 +10,8 @@ internal static class ReplicationFactory
 {
     /// <param name="store">Opened and recovered.</param>
     /// <param name="tables">What slaves copy beside the log.</param>
+    /// <param name="isUrgent">Selects the tables whose changes reach slaves at once, instead of after a few milliseconds.</param>
     /// <param name="client">For a slave to reach its master.</param>
-    public static IMasterSlaveReplication Create(
-        ReplicationOptions options, MessageStore store, ReplicatedTables tables, RemotingClient client, IStorageDevice device,
-        TimeProvider time, ILoggerFactory loggerFactory) =>
-        Create(
-            options,
-            store,
-            [.. tables.All],
-            table => table == tables.Topics || table == tables.Groups,
-            client,
-            device,
-            time,
-            loggerFactory
-        );
-
-    /// <summary>
-    /// The same for any tables. The predicate selects those whose changes reach slaves at once, instead of after a few milliseconds.
-    /// </summary>
     public static IMasterSlaveReplication Create(
         ReplicationOptions options, MessageStore store, IReadOnlyList<IReplicatedTable> tables, Func<IReplicatedTable, bool> isUrgent,
         RemotingClient client, IStorageDevice device, TimeProvider time, ILoggerFactory loggerFactory)

@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Replication;
 /// </remarks>
 internal sealed record ReplicationOptions
 {
-    public ReplicationRole Role { get; init; }
+    public required ReplicationRole Role { get; init; }
 
     /// <summary>SYNC_MASTER: an answer waits for a slave.</summary>
     public bool SyncMaster { get; init; }
@@ -70,9 +70,6 @@ internal sealed record ReplicationOptions
     /// <summary>A silent HA connection is closed after this long.</summary>
     public TimeSpan HaHousekeepingInterval { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Most bytes of log in one HA transfer, 1 KiB to 1 MiB. An Apache slave takes just under 4 MiB.</summary>
-    public int HaTransferBatchBytes { get; init; } = 256 * 1024;
-
     /// <summary>
     /// A master that may lack confirmed bytes goes on without them if no slave is there within
     /// <see cref="UncleanMasterGrace"/>. What it lacks is then lost to the group, or at odds with its slave.
@@ -87,9 +84,6 @@ internal sealed record ReplicationOptions
 
     /// <summary>Size of a log file in bytes (<c>mappedFileSizeCommitLog</c>): it must be equal on both sides.</summary>
     public long CommitLogFileSizeBytes { get; init; } = 1024L * 1024 * 1024;
-
-    /// <summary>How often a slave of an Apache master asks for topics, groups and offsets.</summary>
-    public TimeSpan MetadataPollInterval { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Asks the name servers whether this broker's name has a slave; null when no name server is set. Only used by a

@@ -30,15 +30,7 @@ internal sealed class SlaveReplication(
 
     public string? HaServerAddress => null;
 
-    public string? MasterHaAddress
-    {
-        get
-        {
-            lock (_lock) return _master?.Ha;
-        }
-    }
-
-    public bool WantsMaster => MasterHaAddress is null;
+    public bool WantsMaster => Current().Master is null;
 
     public IReadOnlyList<IRequestProcessor> Processors => [];
 
@@ -57,23 +49,19 @@ internal sealed class SlaveReplication(
     public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers) =>
         new(ReplicationAck.Ok);
 
-    public HaRuntimeInfo HaStatus() => new() { Client = _session.Status(MasterHaAddress) };
+    public HaRuntimeInfo HaStatus() => new() { Client = _session.Status(Current().Master?.Ha) };
 
     public void OnRegistered(string? masterAddress, string? haServerAddress)
     {
         // When a name server knows no master because it is down, the slave keeps trying the last known address.
         if (MasterAddresses.From(masterAddress, haServerAddress) is not { } told || options.HaMasterAddress is { Length: > 0 }) return;
-        TaskCompletionSource? changed = null;
         lock (_lock)
         {
-            if (_master != told)
-            {
-                _master = told;
-                changed = _masterChanged;
-                _masterChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            }
+            if (_master == told) return;
+            _master = told;
+            _masterChanged.SetResult();
+            _masterChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
-        changed?.TrySetResult();
     }
 
     public async ValueTask DisposeAsync()

@@ -42,7 +42,7 @@ internal sealed class SlaveSession(
 
     // Where the master's log begins, as far as it said so: a checksum covers nothing older.
     private long _floor;
-    private readonly TableFollower _tableFollower = new(tables, store, client, options.MetadataPollInterval, time, logger);
+    private readonly TableFollower _tableFollower = new(tables, store, client, time, logger);
     private readonly SlaveCommits _commits = new(tables, store);
     private string? _lastWords;
 

@@ -16,11 +16,11 @@ namespace RocketAspire.Broker.Replication;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/slave/SlaveSynchronize.java
 /// </remarks>
 internal sealed class TableFollower(
-    IReadOnlyList<IReplicatedTable> tables, MessageStore store, RemotingClient client, TimeSpan pollInterval, TimeProvider time,
-    ILogger logger)
+    IReadOnlyList<IReplicatedTable> tables, MessageStore store, RemotingClient client, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     // A master whose offsets change all the time is asked no more often than this.
@@ -48,7 +48,7 @@ internal sealed class TableFollower(
         ForgetHeld();
         while (!cancellationToken.IsCancellationRequested)
         {
-            var pause = plain ? pollInterval : LeastPause;
+            var pause = plain ? PollInterval : LeastPause;
             try
             {
                 await (plain ? PollAsync(masterAddress, cancellationToken) : WatchAsync(masterAddress, commits, cancellationToken))
