@@ -25,14 +25,17 @@ internal sealed class OpenTransactions
 
     public void Remove(long origin)
     {
-        lock (_gate) RemoveLocked(origin);
+        lock (_gate)
+        {
+            if (_topics.Remove(origin, out var topic)) _counts[topic]--;
+        }
     }
 
     public void RemoveWhere(Func<long, bool> isEnded)
     {
         lock (_gate)
         {
-            foreach (var origin in _topics.Keys.Where(isEnded).ToList()) RemoveLocked(origin);
+            foreach (var origin in _topics.Keys.Where(isEnded).ToList()) Remove(origin);
         }
     }
 
@@ -43,10 +46,5 @@ internal sealed class OpenTransactions
             _topics.Clear();
             _counts.Clear();
         }
-    }
-
-    private void RemoveLocked(long origin)
-    {
-        if (_topics.Remove(origin, out var topic)) _counts[topic]--;
     }
 }

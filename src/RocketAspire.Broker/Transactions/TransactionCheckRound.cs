@@ -173,13 +173,7 @@ internal sealed class TransactionCheckRound(
     {
         var copy = HalfMessages.ToCopy(half, origin, asked, out var leftOut);
         if (leftOut is not null) Log.PropertiesLeftOut(logger, half.PhysicalOffset, leftOut);
-        if (writer.Deleted.Move(half, copy, writer.AppendNow) is not { } result) return null;
-        if (!result.IsOk)
-        {
-            Log.HalfMessageNotMoved(logger, half.QueueOffset, TopicNames.TransHalf, result.Status.ToString());
-            return null;
-        }
-
+        if (Move(half, copy) is not { } result) return null;
         Table.AddCopy(origin, copy.QueueOffset);
         return (copy, result);
     }
@@ -187,16 +181,19 @@ internal sealed class TransactionCheckRound(
     private Outcome GiveUp(MessageRecord half, long origin, int asked)
     {
         tables.Topics.GetOrCreate(TopicNames.TransCheckMaxTime, DiscardQueueNums, PermName.ReadWrite, 0);
-        if (writer.Deleted.Move(half, HalfMessages.ToDiscarded(half), writer.AppendNow) is not { } result) return Outcome.Later;
-        if (!result.IsOk)
-        {
-            Log.HalfMessageNotMoved(logger, half.QueueOffset, TopicNames.TransCheckMaxTime, result.Status.ToString());
-            return Outcome.Later;
-        }
-
+        if (Move(half, HalfMessages.ToDiscarded(half)) is null) return Outcome.Later;
         Log.TransactionGivenUp(logger, HalfMessages.IdOf(half), asked);
         Table.Open.Remove(origin);
         return Pass(half, origin);
+    }
+
+    /// <summary>Null when the message's topic was deleted, or the log refused the copy.</summary>
+    private AppendResult? Move(MessageRecord half, MessageRecord copy)
+    {
+        var result = writer.Deleted.Move(half, copy, writer.AppendNow);
+        if (result is not { IsOk: false } refused) return result;
+        Log.HalfMessageNotMoved(logger, half.QueueOffset, copy.Topic, refused.Status.ToString());
+        return null;
     }
 
     /// <summary>Finds the half messages in the queue: the open ones, and copies, whose origins' marks are needed.</summary>
