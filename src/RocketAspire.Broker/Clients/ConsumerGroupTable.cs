@@ -123,6 +123,10 @@ internal sealed class ConsumerGroupTable(TimeProvider time)
         lock (_gate) return _groups.TryGetValue(groupName, out var group) ? group.Subscriptions.Count : 0;
     }
 
+    /// <summary>Whether the group is connected and subscribes only to other topics.</summary>
+    public bool HasLeft(string groupName, string topic) =>
+        SubscriptionCount(groupName) > 0 && FindSubscription(groupName, topic, out _) is null;
+
     /// <summary>Members and subscriptions for admin tools; null when no member of the group is connected.</summary>
     public ConsumerConnections? Describe(string groupName)
     {

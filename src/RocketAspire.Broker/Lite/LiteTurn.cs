@@ -38,13 +38,12 @@ internal sealed class LiteTurn(string group)
     /// <summary>Null when there is none.</summary>
     public string? Peek() => _order.TryPeek(out var name) ? name : null;
 
-    /// <summary>Takes the next lite topic out; null when there is none.</summary>
-    public string? Next()
+    /// <summary>Takes the next lite topic out.</summary>
+    public void Next()
     {
-        if (!_order.TryDequeue(out var name)) return null;
+        if (!_order.TryDequeue(out var name)) return;
         _names.Remove(name);
         _owed.Remove(name);
-        return name;
     }
 
     /// <summary>A client that missed an answer repeats its attempt, and gets the messages of these lite topics again.</summary>

@@ -30,14 +30,7 @@ internal sealed class OffsetClones(
         foreach (var topic in string.IsNullOrWhiteSpace(header.Topic) ? liteGroups.TopicsOf(header.SrcGroup) : [header.Topic])
         {
             if (topics.Find(topic) is null) continue;
-            if (
-                !header.Offline
-                && consumers.SubscriptionCount(header.SrcGroup) > 0
-                && consumers.FindSubscription(header.SrcGroup, topic, out _) is null
-            )
-            {
-                continue;
-            }
+            if (!header.Offline && consumers.HasLeft(header.SrcGroup, topic)) continue;
             if (liteGroups.ParentOf(header.SrcGroup) == topic) liteGroups.Clone(header.SrcGroup, header.DestGroup, topic);
             foreach (var (queueId, offset) in offsets.Offsets(header.SrcGroup, topic))
                 offsets.Reset(header.DestGroup, topic, queueId, Math.Max(offset, reported.Query(header.SrcGroup, topic, queueId)));

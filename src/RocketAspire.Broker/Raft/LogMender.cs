@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -120,8 +119,8 @@ internal sealed class LogMender(
     /// <summary>Null when the peer doesn't answer, or doesn't know the question; empty when it hasn't what was asked for.</summary>
     private async Task<ReadOnlyMemory<byte>?> BytesAsync(string peer, int code, long from, long? to)
     {
-        var fields = new ExtFields { { RaftLogRequests.From, from.ToString(CultureInfo.InvariantCulture) } };
-        if (to is { } end) fields.Add(RaftLogRequests.To, end.ToString(CultureInfo.InvariantCulture));
+        var fields = new ExtFields { { RaftLogRequests.From, from } };
+        if (to is { } end) fields.Add(RaftLogRequests.To, end);
         var answer = await ask(peer, RemotingCommand.CreateRequest(code, fields)).ConfigureAwait(false);
         return answer is { Code: ResponseCode.Success } ? answer.Body : null;
     }

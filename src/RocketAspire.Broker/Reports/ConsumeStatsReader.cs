@@ -27,9 +27,7 @@ internal sealed class ConsumeStatsReader(
         if (!isOrder && liteGroups.ProgressIn(group, name) is { } progress)
             return new([new(new(name, address.BrokerName, 0), progress)], 0);
         if (topics.Find(name) is not { } topic || (isOrder && !topic.Order)) return null;
-
-        // Topics that a connected group no longer subscribes to are left out.
-        if (isSubscribed && consumers.SubscriptionCount(group) > 0 && consumers.FindSubscription(group, name, out _) is null) return null;
+        if (isSubscribed && consumers.HasLeft(group, name)) return null;
         var queues = new List<KeyValuePair<MessageQueue, ConsumeOffset>>();
         var lite = liteGroups.Backlog(group, name);
         for (var queueId = 0; queueId < topic.ReadQueueNums; queueId++)

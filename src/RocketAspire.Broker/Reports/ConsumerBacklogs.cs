@@ -74,8 +74,7 @@ internal sealed class ConsumerBacklogs(
     {
         if (tables.Groups.Peek(key.Group) is null || tables.Topics.Find(key.Topic) is null) return false;
         if (liteGroups.ParentOf(key.Group) == key.Topic) return false;
-        return consumers.SubscriptionCount(key.Group) == 0
-            || consumers.FindSubscription(key.Group, PopTopics.Normal(key.Topic, key.Group), out _) is not null;
+        return !consumers.HasLeft(key.Group, PopTopics.Normal(key.Topic, key.Group));
     }
 
     private IEnumerable<QueueBacklog> Read(string topic, string group)

@@ -41,9 +41,7 @@ internal sealed class StoreRuntimeInfo(
 
         var usage = disk.Measure();
         info["commitLogDiskRatio"] = Ratio(usage.CommitLog);
-        info["commitLogDiskRatio_" + (liveOptions.Current.Store.CommitLogDirectory ?? Path.Combine(root, "commitlog"))] = Ratio(
-            usage.CommitLog
-        );
+        info["commitLogDiskRatio_" + disk.CommitLogFolder] = Ratio(usage.CommitLog);
         info["consumeQueueDiskRatio"] = Ratio(usage.ConsumeQueue);
         // Ours, and there only when something is wrong: doctor, readiness and console name the broker by it.
         if (writer.StoreProblem is { } problem) info[BrokerTroubles.Store] = problem;

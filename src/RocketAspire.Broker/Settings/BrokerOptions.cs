@@ -79,8 +79,6 @@ internal sealed record BrokerOptions
 
     public string MsgTraceTopicName { get; init; } = "RMQ_SYS_TRACE_TOPIC";
 
-    public string MessageDelayLevel { get; init; } = DelayLevelText.Default;
-
     public TimeSpan FlushConsumerOffsetInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Decides where the consumer offsets are stored. Read at the start.</summary>

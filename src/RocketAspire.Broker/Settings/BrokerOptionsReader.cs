@@ -69,7 +69,6 @@ internal static class BrokerOptionsReader
             Acl = acl,
             Auth = auth,
             Credentials = credentials,
-            MessageDelayLevel = settings.Get(BrokerConf.MessageDelayLevel),
             Pop = PopOptions.Read(settings),
             Lite = LiteOptions.Read(settings),
             FilePath = filePath,

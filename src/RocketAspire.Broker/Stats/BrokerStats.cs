@@ -11,14 +11,6 @@ namespace RocketAspire.Broker.Stats;
 /// </remarks>
 internal sealed class BrokerStats : IAsyncDisposable
 {
-    public const string TopicPutNums = "TOPIC_PUT_NUMS";
-    public const string TopicPutSize = "TOPIC_PUT_SIZE";
-    public const string GroupGetNums = "GROUP_GET_NUMS";
-    public const string GroupGetSize = "GROUP_GET_SIZE";
-    public const string SendBackNums = "SNDBCK_PUT_NUMS";
-    public const string BrokerPutNums = "BROKER_PUT_NUMS";
-    public const string BrokerGetNums = "BROKER_GET_NUMS";
-
     private readonly string _clusterName;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
@@ -58,18 +50,17 @@ internal sealed class BrokerStats : IAsyncDisposable
     /// <summary>Messages a second that the group got of the topic in the last minute.</summary>
     public double GroupGetTps(string group, string topic) => _gets.TryGetValue((topic, group), out var pair) ? pair.First.MinuteTps : 0;
 
-    /// <param name="name">One of the constants.</param>
     /// <param name="key">The topic, topic@group, or the cluster's name.</param>
     /// <returns>Null when nothing was counted under that name and key.</returns>
     public BrokerStatsData? Find(string name, string key) => name switch
     {
-        TopicPutNums => _topics.GetValueOrDefault(key)?.First.Data,
-        TopicPutSize => _topics.GetValueOrDefault(key)?.Second.Data,
-        GroupGetNums => _gets.GetValueOrDefault(TopicAndGroup(key))?.First.Data,
-        GroupGetSize => _gets.GetValueOrDefault(TopicAndGroup(key))?.Second.Data,
-        SendBackNums => _sendBacks.GetValueOrDefault(TopicAndGroup(key))?.Data,
-        BrokerPutNums => key == _clusterName ? _broker.First.Data : null,
-        BrokerGetNums => key == _clusterName ? _broker.Second.Data : null,
+        "TOPIC_PUT_NUMS" => _topics.GetValueOrDefault(key)?.First.Data,
+        "TOPIC_PUT_SIZE" => _topics.GetValueOrDefault(key)?.Second.Data,
+        "GROUP_GET_NUMS" => _gets.GetValueOrDefault(TopicAndGroup(key))?.First.Data,
+        "GROUP_GET_SIZE" => _gets.GetValueOrDefault(TopicAndGroup(key))?.Second.Data,
+        "SNDBCK_PUT_NUMS" => _sendBacks.GetValueOrDefault(TopicAndGroup(key))?.Data,
+        "BROKER_PUT_NUMS" => key == _clusterName ? _broker.First.Data : null,
+        "BROKER_GET_NUMS" => key == _clusterName ? _broker.Second.Data : null,
         _ => null,
     };
 
