@@ -110,6 +110,12 @@ internal sealed class BrokerContent(int queues)
 
         RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var header, out _);
         var limit = Task.Delay(TimeSpan.FromMilliseconds(header!.SuspendTimeoutMillis), TestClock.Current, cancellationToken);
+        // As at a real broker, a pull commits when it arrives, and not again when its wait ends.
+        if (header.Has(PullSysFlag.CommitOffset))
+        {
+            lock (_gate) _offsets[KeyOf(request.ExtFields)] = header.CommitOffset;
+        }
+
         while (true)
         {
             Task changed;
@@ -217,7 +223,6 @@ internal sealed class BrokerContent(int queues)
     private RemotingCommand Pull(RemotingCommand request, PullMessageRequestHeader header)
     {
         var queue = Queue(header.Topic, header.QueueId);
-        if (header.Has(PullSysFlag.CommitOffset)) _offsets[(header.ConsumerGroup, header.Topic, header.QueueId)] = header.CommitOffset;
         var (code, next) = header.QueueOffset < queue.Begin ? (ResponseCode.PullOffsetMoved, queue.Begin)
             : header.QueueOffset > queue.End ? (ResponseCode.PullOffsetMoved, queue.End)
             : header.QueueOffset == queue.End ? (ResponseCode.PullNotFound, queue.End)
