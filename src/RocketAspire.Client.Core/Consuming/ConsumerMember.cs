@@ -13,14 +13,15 @@ internal sealed class ConsumerMember(ConsumerSession session, DirectHandler? dir
     {
         Log.OffsetsReset(logger, Group, offsets.Count, topic);
         // All queues move before the first commit, so that a stop meanwhile stores no old offset.
-        var moves = new List<Task>();
+        var moved = new List<ConsumerQueue>();
         foreach (var (name, offset) in offsets)
         {
-            if (name.Topic == topic && session.Queues.Find(name) is { } queue)
-                moves.Add(session.MoveAsync(queue, offset, cancellationToken).AsTask());
+            if (name.Topic != topic || session.Queues.Find(name) is not { } queue) continue;
+            session.Move(queue, offset);
+            moved.Add(queue);
         }
 
-        await Task.WhenAll(moves).ConfigureAwait(false);
+        await Task.WhenAll(moved.Select(queue => session.CommitMoveAsync(queue, cancellationToken))).ConfigureAwait(false);
     }
 
     public override IReadOnlyDictionary<MessageQueue, long> Offsets(string topic) => session.Queues.All

@@ -133,12 +133,16 @@ internal sealed class ConsumerSession : GroupSession
     public ValueTask<FailedCommit[]> PersistAsync(CancellationToken cancellationToken) =>
         Offsets.PersistAsync([.. Assignment], cancellationToken);
 
-    public async ValueTask MoveAsync(ConsumerQueue queue, long offset, CancellationToken cancellationToken)
+    public void Move(ConsumerQueue queue, long offset)
     {
         queue.Drop();
         Tails.Find(queue.Queue)?.Forget();
         Offsets.Forget(queue.Queue);
         Offsets.Note(queue.Queue, offset);
+    }
+
+    public async Task CommitMoveAsync(ConsumerQueue queue, CancellationToken cancellationToken)
+    {
         await Offsets.PersistAsync([queue.Queue], cancellationToken).ConfigureAwait(false);
         Queues.Abandon(queue);
     }
