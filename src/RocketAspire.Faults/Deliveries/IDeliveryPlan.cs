@@ -21,8 +21,8 @@ internal interface IDeliveryPlan
     /// <summary>False: the broker's answers pass unread.</summary>
     bool IsActive { get; }
 
-    /// <summary>Whether a later delivery can meet the fault.</summary>
-    bool HasLeft(DeliveryFault fault);
+    /// <summary>Whether a later delivery of this topic to this group can meet the fault.</summary>
+    bool HasLeft(DeliveryFault fault, OutgoingDelivery delivery);
 
     /// <summary>Whether this delivery meets the fault. True at most once for each message, group and fault.</summary>
     bool Takes(DeliveryFault fault, OutgoingDelivery delivery);

@@ -22,7 +22,7 @@ internal sealed class PercentPlan : IDeliveryPlan
 
     public bool IsActive => DuplicatePercent > 0 || ReorderPercent > 0;
 
-    public bool HasLeft(DeliveryFault fault) => PercentOf(fault) > 0;
+    public bool HasLeft(DeliveryFault fault, OutgoingDelivery delivery) => PercentOf(fault) > 0;
 
     public bool Takes(DeliveryFault fault, OutgoingDelivery delivery)
     {

@@ -99,7 +99,7 @@ internal sealed class PullFaults(IDeliveryPlan plan)
         var group = deliveries[0].Group;
         if (Takeovers.IsAlone(group, member.ClientId) || member.LastHeartbeat?.MessageModel == "BROADCASTING") return;
         if (broker.Node.Consumers.Clients(group).Find(client => client.ClientId != member.ClientId) is not { } other) return;
-        if (!plan.HasLeft(DeliveryFault.TwoInstances)) return;
+        if (!deliveries.Exists(one => plan.HasLeft(DeliveryFault.TwoInstances, one))) return;
         // The lock of an ordered queue keeps the other member out.
         if (await IfUnorderedAsync(member, group).ConfigureAwait(false) is not { } info) return;
         if (HasGivenUp(info, new(deliveries[0].Record.Topic, broker.Name, deliveries[0].Record.QueueId))) return;

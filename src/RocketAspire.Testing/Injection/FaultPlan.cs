@@ -33,9 +33,9 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
         fault.Effect = effect;
     }
 
-    public bool HasLeft(DeliveryFault fault)
+    public bool HasLeft(DeliveryFault fault, OutgoingDelivery delivery)
     {
-        lock (_gate) return _faults.Exists(one => one.Kind == KindOf(fault) && one.Message is null);
+        lock (_gate) return _faults.Exists(one => one.Kind == KindOf(fault) && one.IsOpenFor(delivery.Topic, delivery.Group));
     }
 
     public bool Takes(DeliveryFault fault, OutgoingDelivery delivery) =>

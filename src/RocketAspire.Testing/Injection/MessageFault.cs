@@ -113,11 +113,13 @@ internal sealed class MessageFault(
 
     public Exception? Failure { get; private set; }
 
+    public bool IsOpenFor(string messageTopic, string? receiver) =>
+        Message is null && Failure is null && messageTopic == topic && (group ?? receiver) == receiver;
+
     /// <summary>True at most once. The caller holds the plan's lock.</summary>
     public bool TryTake(TrackedMessage message, MessageRecord? record, string? receiver, string? at)
     {
-        if (at != point) return false;
-        if (Message is not null || Failure is not null || message.Topic != topic || (group ?? receiver) != receiver) return false;
+        if (at != point || !IsOpenFor(message.Topic, receiver)) return false;
         try
         {
             if (!matches(message, record)) return false;
