@@ -98,5 +98,5 @@ internal sealed class InProcessNode : ILocalNode
     }
 
     private static RocketMQSettingException Refused(string subject, string? problem) =>
-        new($"{subject}: {problem}", RocketMQSettingException.Machine);
+        RocketMQSettingException.OfMachine($"{subject}: {problem}");
 }

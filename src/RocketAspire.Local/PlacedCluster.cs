@@ -24,7 +24,7 @@ internal sealed record PlacedCluster(ClusterTopology Topology, string Folder, ID
     public static PlacedCluster InFreeBlock(ClusterPlan plan, string folder, ImitatedRelease? release = null) =>
         TryInFreeBlock(PortRange.BesideAppHosts, folder, port => InBlock(plan, port, folder, release))
         ?? TryInFreeBlock(PortRange.Default, folder, port => InBlock(plan, port, folder, release))
-        ?? throw new RocketMQSettingException("all blocks of ports for local clusters are taken", RocketMQSettingException.Machine);
+        ?? throw RocketMQSettingException.OfMachine("all blocks of ports for local clusters are taken");
 
     /// <summary>Null when all blocks of the range are taken. <paramref name="place"/> receives a block's first port.</summary>
     public static PlacedCluster? TryInFreeBlock(PortRange range, string folder, Func<int, ClusterTopology> place)

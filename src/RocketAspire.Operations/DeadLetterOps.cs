@@ -94,7 +94,7 @@ internal static class DeadLetterOps
     {
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
-        var run = new DeadLetterRun(call, group, inbox, queues, beforeEach, afterEach, wasResent);
+        var run = new DeadLetterRun(call, group, inbox, queues) { BeforeEach = beforeEach, AfterEach = afterEach, WasResent = wasResent };
         return await run.RunAsync(OldestFirstAsync(call, group, queues)).ConfigureAwait(false);
     }
 

@@ -4,32 +4,46 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Operations;
 
 /// <summary>One call of <see cref="DeadLetterOps.ResendAsync"/>: what it has sent, and how far the tools' offsets may move.</summary>
-/// <param name="inbox">Null: the copies go to the original topics.</param>
-internal sealed class DeadLetterRun(
-    OperationContext call, string group, GroupInbox? inbox, List<DeadLetterOps.LetterQueue> queues,
-    Func<Task>? beforeEach, Action<StoredMessage, bool>? afterEach, Func<StoredMessage, bool?>? wasResent)
+internal sealed class DeadLetterRun
 {
     /// <summary>So many requests for a popping group wait for one confirmation.</summary>
     private const int MostOpen = 1000;
 
     private const int MostUnmarked = 32;
 
-    private readonly PopRevival _revival = new(call, group);
-    private readonly ResentCopies _copies = new(call, queues.Sum(static one => one.End - one.Next));
+    private readonly OperationContext _call;
+    private readonly string _group;
+    private readonly PopRevival _revival;
+    private readonly ResentCopies _copies;
+    private readonly DeadLetterSends _sends;
     private readonly List<StoredMessage> _unreported = [];
 
     // By queue, the offset behind the last letter that was looked at, and the offsets that are stored.
-    private readonly Dictionary<(string Master, int Id), long> _passed = StartsOf(queues);
-    private Dictionary<(string Master, int Id), long> _marked = StartsOf(queues);
+    private readonly Dictionary<(string Master, int Id), long> _passed;
+    private Dictionary<(string Master, int Id), long> _marked;
 
     // The letters that are under way, have failed, were left out, or whose copy may get lost. A later call must find them again.
-    private readonly Dictionary<(string Master, int Id), SortedSet<long>> _unfinished =
-        queues.ToDictionary(static one => (one.Master, one.Id), static _ => new SortedSet<long>());
-
+    private readonly Dictionary<(string Master, int Id), SortedSet<long>> _unfinished;
     private int _resent;
     private int _leftOut;
 
-    private DeadLetterSends Sends => field ??= new(call, inbox, _revival, _copies.Routes);
+    /// <param name="inbox">Null: the copies go to the original topics.</param>
+    public DeadLetterRun(OperationContext call, string group, GroupInbox? inbox, List<DeadLetterOps.LetterQueue> queues)
+    {
+        (_call, _group) = (call, group);
+        _revival = new(call, group);
+        _copies = new(call, queues.Sum(static one => one.End - one.Next));
+        _sends = new(call, inbox, _revival, _copies.Routes);
+        _passed = queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
+        _marked = _passed.ToDictionary();
+        _unfinished = _passed.Keys.ToDictionary(static queue => queue, static _ => new SortedSet<long>());
+    }
+
+    public required Func<Task>? BeforeEach { get; init; }
+
+    public required Action<StoredMessage, bool>? AfterEach { get; init; }
+
+    public required Func<StoredMessage, bool?>? WasResent { get; init; }
 
     public async Task<(int Resent, int LeftOut)> RunAsync(IAsyncEnumerable<ExportedRecord> oldestFirst)
     {
@@ -44,7 +58,7 @@ internal sealed class DeadLetterRun(
                     await PassAsync(record.Broker, letter, copied.Contains(letter)).ConfigureAwait(false);
             }
 
-            while (!Sends.IsEmpty) await FinishOldestAsync().ConfigureAwait(false);
+            while (!_sends.IsEmpty) await FinishOldestAsync().ConfigureAwait(false);
         }
         catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
         {
@@ -55,27 +69,24 @@ internal sealed class DeadLetterRun(
         finally
         {
             // The caller gets the first failure. The letters of further ones stay unfinished too.
-            while (!Sends.IsEmpty) await FinishOldestAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            while (!_sends.IsEmpty) await FinishOldestAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!isUnconfirmed) await MarkAsync().ConfigureAwait(false);
         }
 
         if (_leftOut > 0 && _resent > 0 && await _copies.IsBlindAsync().ConfigureAwait(false))
-            call.Note("the brokers' index can't be searched, so the next resend repeats the letters behind one that is left out");
+            _call.Note("the brokers' index can't be searched, so the next resend repeats the letters behind one that is left out");
         return (_resent, _leftOut);
     }
 
-    private static Dictionary<(string Master, int Id), long> StartsOf(List<DeadLetterOps.LetterQueue> queues) =>
-        queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
-
     private long DoneIn((string Master, int Id) queue) => _unfinished[queue].Count > 0 ? _unfinished[queue].Min : _passed[queue];
 
-    private bool? IsResent(StoredMessage letter) => wasResent is null ? false : wasResent(letter);
+    private bool? IsResent(StoredMessage letter) => WasResent is null ? false : WasResent(letter);
 
     private async Task PassAsync(string master, StoredMessage letter, bool hasCopy)
     {
-        if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
+        if (BeforeEach is not null) await BeforeEach().ConfigureAwait(false);
         // A send may have failed during that wait.
-        while (Sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
+        while (_sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
         var queue = (master, letter.Record.QueueId);
         var offset = letter.Record.QueueOffset;
         var isResent = IsResent(letter);
@@ -83,11 +94,11 @@ internal sealed class DeadLetterRun(
         _passed[queue] = offset + 1;
         if (isResent == false && !hasCopy)
         {
-            await Sends.AddAsync(master, letter).ConfigureAwait(false);
+            await _sends.AddAsync(master, letter).ConfigureAwait(false);
         }
         else
         {
-            afterEach?.Invoke(letter, false);
+            AfterEach?.Invoke(letter, false);
             var isFinished = isResent is not null && !await _copies.MayBeUnconfirmedAsync().ConfigureAwait(false);
             if (isFinished) _unfinished[queue].Remove(offset);
         }
@@ -99,7 +110,7 @@ internal sealed class DeadLetterRun(
     {
         // After a kill, only the index shows the copies that the offset doesn't cover.
         var isBlind = await _copies.IsBlindAsync().ConfigureAwait(false);
-        while (isBlind ? !Sends.IsEmpty : Sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
+        while (isBlind ? !_sends.IsEmpty : _sends.IsDue) await FinishOldestAsync().ConfigureAwait(false);
         var unmarked = _marked.Sum(one => DoneIn(one.Key) - one.Value);
         var isDue = unmarked >= (isBlind ? 1 : MostUnmarked);
         if (_revival.OpenCount >= MostOpen || (_revival.OpenCount == 0 && isDue)) await MarkAsync().ConfigureAwait(false);
@@ -107,11 +118,11 @@ internal sealed class DeadLetterRun(
 
     private async Task FinishOldestAsync()
     {
-        var (master, letter, _, ended) = Sends.Take();
+        var (master, letter, _, ended) = _sends.Take();
         if (await ended.ConfigureAwait(false) is { } refusal)
         {
             _leftOut++;
-            DeadLetterOps.NoteLeftOut(call, letter, refusal);
+            DeadLetterOps.NoteLeftOut(_call, letter, refusal);
             return;
         }
 
@@ -124,7 +135,7 @@ internal sealed class DeadLetterRun(
     /// <summary>A group that pops has a letter only when its broker has confirmed the request.</summary>
     private void ReportSent()
     {
-        _unreported.ForEach(letter => afterEach?.Invoke(letter, true));
+        _unreported.ForEach(letter => AfterEach?.Invoke(letter, true));
         _unreported.Clear();
     }
 
@@ -132,11 +143,11 @@ internal sealed class DeadLetterRun(
     {
         await _revival.ConfirmAsync().ConfigureAwait(false);
         ReportSent();
-        var topic = TopicNames.Dlq(group);
+        var topic = TopicNames.Dlq(_group);
         var done = _passed.Keys.ToDictionary(static queue => queue, DoneIn);
         // A master that fails must not keep the others from their marks.
-        await Task.WhenAll(done.Except(_marked).Select(one => call.Admin.Groups
-            .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, call.Token))).ConfigureAwait(false);
+        await Task.WhenAll(done.Except(_marked).Select(one => _call.Admin.Groups
+            .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, _call.Token))).ConfigureAwait(false);
         _marked = done;
     }
 }

@@ -34,7 +34,9 @@ internal sealed class RecallMessageProcessor(
         var result = writer.AppendNow(record);
         if (!result.IsOk) return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
         var stored = await writer.WaitStoredAsync(result, TopicNames.Timer, cancellationToken).ConfigureAwait(false);
-        if (stored == ResponseCode.SystemError) return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
+        var isInLog = stored is ResponseCode.Success
+            or ResponseCode.FlushDiskTimeout or ResponseCode.SlaveNotAvailable or ResponseCode.FlushSlaveTimeout;
+        if (!isInLog) return request.CreateResponse(ResponseCode.SystemError, "recall failed, execute error");
 
         var response = request.CreateResponse(ResponseCode.Success);
         response.ExtFields.Add("msgId", handle.MessageId);

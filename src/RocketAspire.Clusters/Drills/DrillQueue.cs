@@ -23,17 +23,7 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
     public string Name { get; } = OffsetKey.DrillPrefix + Guid.NewGuid().ToString("N")[..8];
 
     /// <summary>Asks once. A failed request is a reason too.</summary>
-    public static async Task<string?> ReasonAsync(Func<Task<string?>> whyNot)
-    {
-        try
-        {
-            return await whyNot().ConfigureAwait(false);
-        }
-        catch (Exception e) when (Failures.IsCluster(e))
-        {
-            return e.Message;
-        }
-    }
+    public static Task<string?> ReasonAsync(Func<Task<string?>> whyNot) => Reasons.AskAsync(whyNot, Failures.IsCluster);
 
     public Task<string?> WaitAsync(Func<Task<string?>> whyNot, TimeSpan limit, CancellationToken token) =>
         new LimitedWait(limit, connection.Options.Time) { BetweenLooks = BetweenAttempts }.TryAsync(() => ReasonAsync(whyNot), Name, token);

@@ -28,11 +28,9 @@ internal static class DataFolder
             ScratchFolder.Keep(full);
             if (!isUsed && SystemFiles.Current.RoomOf(full).AvailableBytes is var free && free < LeastFreeBytes)
             {
-                throw new RocketMQSettingException(
+                throw RocketMQSettingException.OfMachine(
                     $"--data-path {path}: only {free / 1024 / 1024} MB are free on its disk; at least {LeastFreeBytes / 1024 / 1024} are "
-                        + $"needed",
-                    RocketMQSettingException.Machine
-                );
+                        + $"needed");
             }
             return full;
         }

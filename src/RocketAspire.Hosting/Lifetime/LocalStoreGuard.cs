@@ -16,7 +16,8 @@ internal static class LocalStoreGuard
     {
         var marker = Path.Combine(broker.StoreDirectory, StartGuard.PartialMarker);
         if (File.Exists(marker))
-            throw Refusal($"the store of {broker.Name} is a partial copy; complete the copy, and then delete {marker}");
+            throw RocketMQSettingException.OfMachine(
+                $"the store of {broker.Name} is a partial copy; complete the copy, and then delete {marker}");
         if (recoversItself || !broker.IsMaster) return;
         try
         {
@@ -24,7 +25,7 @@ internal static class LocalStoreGuard
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Refusal($"the stores of {broker.BrokerName} can't be compared: {e.Message.ReplaceLineEndings(" ")}");
+            throw RocketMQSettingException.OfMachine($"the stores of {broker.BrokerName} can't be compared", e);
         }
     }
 
@@ -41,7 +42,8 @@ internal static class LocalStoreGuard
         if (File.Exists(OverrideOf(master)) || HasRun(master)) return;
         var filled = slaves.FirstOrDefault(HasLog);
         if (filled is null) return;
-        throw Refusal($"{master.Name} has an empty store, and its slave {filled.Name} has messages that a start would lose; stop the "
+        throw RocketMQSettingException.OfMachine(
+            $"{master.Name} has an empty store, and its slave {filled.Name} has messages that a start would lose; stop the "
             + $"AppHost, and replace {master.StoreDirectory} with a copy of {filled.StoreDirectory}, or delete both");
     }
 
@@ -61,6 +63,4 @@ internal static class LocalStoreGuard
     private static bool HasOffsetFiles(string folder, SearchOption depth) => Directory.Exists(folder)
         && new DirectoryInfo(folder).EnumerateFiles("*", depth)
             .Any(static file => file.Name.Length == OffsetDigits && file.Name.All(char.IsAsciiDigit));
-
-    private static RocketMQSettingException Refusal(string message) => new(message, RocketMQSettingException.Machine);
 }

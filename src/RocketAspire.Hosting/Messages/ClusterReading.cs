@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
@@ -37,17 +38,7 @@ internal sealed class ClusterReading(RetryCache retries)
     public static bool IsFault(Exception e) => AdminCalls.IsRefusal(e) || e is FastJsonException or InvalidDataException;
 
     /// <summary>A request that fails is a reason too.</summary>
-    public static async Task<string?> ReasonAsync(Func<Task<string?>> whyNot)
-    {
-        try
-        {
-            return await whyNot().ConfigureAwait(false);
-        }
-        catch (Exception e) when (IsFault(e))
-        {
-            return e.Message;
-        }
-    }
+    public static Task<string?> ReasonAsync(Func<Task<string?>> whyNot) => Reasons.AskAsync(whyNot, IsFault);
 
     public static async Task<ClusterReading> BeginAsync(
         RocketMQClusterResource cluster, RocketMQConnection connection, CancellationToken token)

@@ -10,34 +10,42 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Hosting.Messages;
 
 /// <summary>The waits that send requests to an AppHost's cluster, with the connection that one call of its handle uses.</summary>
-internal sealed class ClusterWaits(RocketMQClusterResource cluster, IServiceProvider services, TimeSpan timeout, Func<bool> isDebugged)
-    : IAsyncDisposable
+internal sealed class ClusterWaits : IAsyncDisposable
 {
     /// <summary>A broker on a busy machine needs longer for its tables than for a probe.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(200);
 
-    private readonly ClusterReadiness _readiness = ClusterReadiness.Of(cluster);
-    private readonly RocketMQConnection _connection = ClusterReadiness.Of(cluster).Connect(RequestTimeout);
-    private readonly Waiter _waiter = new(
-        timeout, () => ApplicationReport.ReadAsync(cluster, services),
-        static () => new InvalidOperationException("the application has stopped"), HostTask.StoppingOf(services))
+    private readonly RocketMQClusterResource _cluster;
+    private readonly ClusterReadiness _readiness;
+    private readonly RocketMQConnection _connection;
+    private readonly RemoteMessages _source;
+    private readonly Waiter _waiter;
+
+    public ClusterWaits(RocketMQClusterResource cluster, IServiceProvider services, TimeSpan timeout, Func<bool> isDebugged)
     {
-        LongestPause = LongestPause,
-        IsDebugged = isDebugged,
-    };
+        (_cluster, _readiness) = (cluster, ClusterReadiness.Of(cluster));
+        _waiter = new(timeout, () => ApplicationReport.ReadAsync(cluster, services), Stopped, HostTask.StoppingOf(services))
+        {
+            LongestPause = LongestPause,
+            IsDebugged = isDebugged,
+        };
+        _connection = _readiness.Connect(RequestTimeout);
+        _source = new(cluster, _connection);
+        Messages = new(_source, _waiter);
 
-    public MessageWaits Messages => field ??= new(Source, _waiter);
+        static Exception Stopped() => new InvalidOperationException("the application has stopped");
+    }
 
-    private RemoteMessages Source => field ??= new(cluster, _connection);
+    public MessageWaits Messages { get; }
 
     public Task UntilOffsetsReplicatedAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         ConcurrentDictionary<string, List<QueueRange>> ends = [];
         return _waiter.UntilAsync(
             $"each broker to have the offsets of group {group} in topic {topic}",
-            token => Source.WhyUnreplicatedAsync(topic, group, ends, token), () => Source.ExplainAsync(topic, group), timeout,
+            token => _source.WhyUnreplicatedAsync(topic, group, ends, token), () => _source.ExplainAsync(topic, group), timeout,
             cancellationToken);
     }
 
@@ -49,7 +57,7 @@ internal sealed class ClusterWaits(RocketMQClusterResource cluster, IServiceProv
     {
         var topic = TopicNames.Dlq(group);
         var letters = await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false);
-        var reading = await ClusterReading.BeginAsync(cluster, _connection, cancellationToken).ConfigureAwait(false);
+        var reading = await ClusterReading.BeginAsync(_cluster, _connection, cancellationToken).ConfigureAwait(false);
         if (reading.Brokers.DistinctBy(static one => one.Group).FirstOrDefault(static one => !one.Leads || !one.Answers) is { } replica)
             throw new InvalidOperationException($"{replica.Group} has no master or leader, so its dead letters can't be resent");
         // The resend sees only the broker groups in the topic's route, which the first letter creates.
@@ -103,7 +111,7 @@ internal sealed class ClusterWaits(RocketMQClusterResource cluster, IServiceProv
             listed.Add(address);
         }
 
-        if (listed.Count == 0) return $"no name server of {cluster.Name} answers";
+        if (listed.Count == 0) return $"no name server of {_cluster.Name} answers";
         if (listed.Count > 1) return "the name servers list different masters";
         return await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
     }

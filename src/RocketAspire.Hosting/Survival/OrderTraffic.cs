@@ -119,16 +119,9 @@ internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
     /// <summary>Apache's Java client pops when the broker tells it to, and doesn't say so in its heartbeat.</summary>
     private static async Task<bool> PopsByModeAsync(ActiveGroup group, BrokerReading master)
     {
-        try
-        {
-            var modes = await MasterTables.ModesAsync(master.Call, master.Address).ConfigureAwait(false);
-            return modes.Exists(mode => mode.ConsumerGroup == group.Name && mode.Mode == "POP");
-        }
-        catch (Client.RocketMQResponseException)
-        {
-            // RocketMQ 4 has no pop.
-            return false;
-        }
+        // RocketMQ 4 has no pop, and refuses.
+        var modes = await MasterTables.ModesAsync(master.Call, master.Address).UnlessRefusedAsync().ConfigureAwait(false) ?? [];
+        return modes.Exists(mode => mode.ConsumerGroup == group.Name && mode.Mode == "POP");
     }
 
     private async Task<long> FirstStoredMsAsync(List<BrokerReading> masters, TopicEnds ends, string topic)

@@ -146,7 +146,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         var answer = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
         if (ApacheRelease.OfResponse(answer) is not { } release) return;
         _needsFence = ReleaseDefects.ElectionLosesMessages.Affects(release);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
+        answer.Demand(master, request.Code);
 
         // The engine hands its role over without a loss.
         var setup = new BrokerSetup(AdminCalls.Properties(answer), release);

@@ -34,11 +34,11 @@ internal static partial class FailureText
     };
 
     /// <returns>Null when the step succeeds; otherwise the line for the user.</returns>
-    public static async Task<string?> WhyFailedAsync(Task step)
+    public static async Task<string?> WhyFailedAsync(Func<Task> step)
     {
         try
         {
-            await step;
+            await step();
             return null;
         }
         catch (Exception e) when (Of(e) is { } failure)

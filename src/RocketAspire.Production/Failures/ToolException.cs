@@ -8,18 +8,4 @@ internal class ToolException(int exitCode, string message, Exception? inner = nu
     public static ToolException WrongArgument(string message) => new(ToolExit.WrongArguments, message);
 
     public static ToolException NotFound(string message) => new(ToolExit.NotFound, message);
-
-    /// <returns>Null when the step succeeds; otherwise the message of its <see cref="ToolException"/>.</returns>
-    public static async Task<string?> WhyFailedAsync(Func<Task> step)
-    {
-        try
-        {
-            await step();
-            return null;
-        }
-        catch (ToolException e)
-        {
-            return e.Message;
-        }
-    }
 }

@@ -56,7 +56,7 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
         if (answer.IsGood) return answer.Output;
         var last = ProgramAnswer.Lines(answer.Output).TakeLast(2).Concat(ProgramAnswer.Lines(answer.Error).TakeLast(3));
         var message = answer.IsLate ? answer.Reason : $"{With(arguments)} failed: {string.Join("; ", last)}";
-        throw new RocketMQSettingException(message, RocketMQSettingException.Machine);
+        throw RocketMQSettingException.OfMachine(message);
     }
 
     /// <param name="keepsInput">Whether the caller writes to the program's input.</param>

@@ -111,14 +111,7 @@ internal sealed record ClusterWatch(
     private async Task<string?> AskAsync(Func<RunningCluster, Task<string?>> whyNot)
     {
         await using var cluster = await LookAsync();
-        try
-        {
-            return await whyNot(cluster);
-        }
-        catch (Exception e) when (NodeAnswer.IsMissing(e))
-        {
-            return e.Message;
-        }
+        return await Reasons.AskAsync(() => whyNot(cluster), NodeAnswer.IsMissing);
     }
 
     private Task AwaitAnswerAsync(RecordedNode node) =>

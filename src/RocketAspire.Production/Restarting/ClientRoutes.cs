@@ -56,7 +56,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         string? why = null;
         foreach (var group in cluster.ReplicaGroups.Where(one => !_open.Contains(one.Name) && one.Name != except))
         {
-            var failure = await FailureText.WhyFailedAsync(ReopenAsync(cluster, group, token));
+            var failure = await FailureText.WhyFailedAsync(() => ReopenAsync(cluster, group, token));
             why ??= failure;
         }
 
@@ -85,7 +85,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
 
         var isClosed = ClosedGroup == group.Name && _isClosingComplete;
         string? failure = null;
-        if (closesTopics && !isClosed) failure = await FailureText.WhyFailedAsync(CloseAsync(cluster, group, token));
+        if (closesTopics && !isClosed) failure = await FailureText.WhyFailedAsync(() => CloseAsync(cluster, group, token));
         return (failure, polls.RemainingFor(group.Name));
     }
 

@@ -133,6 +133,6 @@ internal sealed class DeployedDrillNodes(
             return null;
         }
 
-        return await ToolException.WhyFailedAsync(() => deployment.StartAsync(seen.Node, token)) ?? seen.Failure.Message;
+        return await FailureText.WhyFailedAsync(() => deployment.StartAsync(seen.Node, token)) ?? seen.Failure.Message;
     }
 }

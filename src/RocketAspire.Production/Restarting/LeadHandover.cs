@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.Production.Failures;
@@ -30,14 +31,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
     public async Task<string?> WhyNotAsync(Action<string> say)
     {
         if (group.Copies.Count == 0) return "it has no follower";
-        try
-        {
-            return _leader.Node.IsDLedger ? await TransferAsync() : await ElectAsync(say);
-        }
-        catch (Exception e) when (NodeAnswer.IsMissing(e) || e is ToolException)
-        {
-            return e.Message;
-        }
+        Task<string?> HandOverAsync() => _leader.Node.IsDLedger ? TransferAsync() : ElectAsync(say);
+        return await Reasons.AskAsync(HandOverAsync, static e => NodeAnswer.IsMissing(e) || e is ToolException);
     }
 
     private static bool HasLog(ReplicaNode node) => node.LogStart >= 0;

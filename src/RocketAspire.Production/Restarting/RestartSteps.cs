@@ -6,33 +6,33 @@ using RocketAspire.Production.Targets;
 
 namespace RocketAspire.Production.Restarting;
 
-/// <param name="Limit">How long one step may take: a call of a program, or the cluster's way back into sync.</param>
-internal sealed record RestartSettings(TimeSpan Limit)
-{
-    /// <summary>The longest time between two route polls of a client. Zero waits for no client.</summary>
-    public TimeSpan RoutePoll { get; init; }
-
-    /// <summary>
-    /// Whether a group's unordered topics leave the write routes during its restart. That moves most sharding keys to other queues, and
-    /// brokers can't tell which topics have keys, so only the user can allow it.
-    /// </summary>
-    public bool ClosesTopics { get; init; }
-}
-
 /// <summary>What a rolling restart, a recovery and a drill do around the stop of a node, so that clients can do without it.</summary>
-internal sealed class RestartSteps(
-    Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, bool isDrill = false)
+internal sealed class RestartSteps
 {
     /// <summary>After a failure the time limit has passed once already.</summary>
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(30);
 
-    public LimitedWait Wait { get; } = new(settings.Limit, options.Time, say);
+    private readonly Deployment _deployment;
+    private readonly RocketMQClientOptions _options;
+    private readonly Action<string> _say;
 
-    public RoutePolls Polls { get; } = new(settings.RoutePoll, options.Time);
+    public RestartSteps(
+        Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, bool isDrill = false)
+    {
+        (_deployment, _options, _say) = (deployment, options, say);
+        Wait = new(settings.Limit, options.Time, say);
+        Polls = new(settings.RoutePoll, options.Time);
+        Routes = new(Polls, settings.ClosesTopics, Wait, options.Time, say);
+        Stop = new(deployment, Polls, Wait, say) { IsDrill = isDrill };
+    }
 
-    public ClientRoutes Routes => field ??= new(Polls, settings.ClosesTopics, Wait, options.Time, say);
+    public LimitedWait Wait { get; }
 
-    public BrokerStop Stop => field ??= new(deployment, Polls, Wait, say) { IsDrill = isDrill };
+    public RoutePolls Polls { get; }
+
+    public ClientRoutes Routes { get; }
+
+    public BrokerStop Stop { get; }
 
     /// <summary>What the stops and the reopened topics have left wrong, each with its next step.</summary>
     public IEnumerable<string> Unrepaired => Stop.Unrepaired.Concat(Routes.Unrepaired);
@@ -42,29 +42,29 @@ internal sealed class RestartSteps(
     public async Task CleanUpAsync(RecordedNode? restarting, bool isInterrupted)
     {
         if (isInterrupted && (restarting is not null || Routes.ClosedGroup is not null))
-            say("interrupted; the command first leaves the cluster usable, unless you interrupt it again");
+            _say("interrupted; the command first leaves the cluster usable, unless you interrupt it again");
         if (isInterrupted && restarting is not null)
         {
             // The same signal has ended the program that was restarting the node.
-            var notStarted = await Wait.TryAsync(() => deployment.WhyNotStartedAsync(restarting, default), restarting.Name, default);
-            if (notStarted is not null) say($"{restarting.Name} may be stopped, and the next restart starts it: {notStarted}");
+            var notStarted = await Wait.TryAsync(() => _deployment.WhyNotStartedAsync(restarting, default), restarting.Name, default);
+            if (notStarted is not null) _say($"{restarting.Name} may be stopped, and the next restart starts it: {notStarted}");
         }
         else if (restarting is not null)
         {
-            say($"if {restarting.Name} has stopped, the next restart starts it");
+            _say($"if {restarting.Name} has stopped, the next restart starts it");
         }
 
         var limited = isInterrupted ? Wait : Wait.AtMost(AfterFailure);
         await Stop.FinishAsync(limited);
         if (Routes.ClosedGroup is not { } group) return;
         var why = await limited.TryAsync(() => ReopenAsync(group), group, default);
-        if (why is not null) say($"topics of {group} stay closed, and the next restart reopens them: {why}");
+        if (why is not null) _say($"topics of {group} stay closed, and the next restart reopens them: {why}");
     }
 
     /// <returns>Null when the group is open again; otherwise the reason.</returns>
     private async Task<string?> ReopenAsync(string group)
     {
-        await using var cluster = await RunningCluster.LookAsync(deployment, options, default);
+        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, default);
         var why = await Routes.WhyNotReopenedAsync(cluster, except: null, default);
         if (Routes.ClosedGroup is null) return null;
         return why ?? $"{group} has no master";

@@ -39,7 +39,7 @@ internal sealed class RetryRepair(
         List<string> problems = [];
         foreach (var group in cluster.Groups.Where(Concerns))
         {
-            var why = await FailureText.WhyFailedAsync(RepairAsync(group));
+            var why = await FailureText.WhyFailedAsync(() => RepairAsync(group));
             if (why is null) continue;
             problems.Add($"{group.Key} may have dropped retries of popped messages, which are not back yet: {why}; "
                 + $"run {deployment.Command("restart")}");

@@ -198,15 +198,16 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         while (true)
         {
             var look = await AwaitSyncAsync(token);
-            if (look.IsStuck)
+            if (look.State == LookState.Ready) return look.Next;
+            if (look.State == LookState.Stuck)
             {
                 say($"{look.Next!.Name} stays out of sync with its master, which only a restart ends");
                 await RestartAsync(look.Next, token);
-                continue;
             }
-
-            if (look.ForClients == TimeSpan.Zero) return look.Next;
-            await _steps.Routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
+            else
+            {
+                await _steps.Routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
+            }
         }
     }
 
@@ -218,7 +219,7 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         while (true)
         {
             var look = await LookAndPrepareAsync(token);
-            if (look.WhyNot is null) return look;
+            if (look.State != LookState.Blocked) return look;
             if (rounds.HasExpired) throw _steps.Wait.Expired(Subject, look.WhyNot);
             await rounds.PauseAsync(look.WhyNot, token);
         }
@@ -236,7 +237,7 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         await _steps.Stop.CheckStartAsync(cluster, token);
 
         var faults = await FaultsAsync(cluster, token);
-        if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return new(stuck, IsStuck: true);
+        if (await _stuck.ChooseAsync(cluster, faults, token) is { } stuck) return Look.Stuck(stuck);
         var choice = NextNode.Choose(StateOf(cluster, faults));
         if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
 
@@ -284,12 +285,12 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         var routes = await _steps.Routes.PrepareAsync(cluster, next, token);
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
         if (next is null) return await ConcludeAsync(cluster, token);
-        if (routes.Remaining > TimeSpan.Zero) return new(next.Node, ForClients: routes.Remaining);
+        if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
-        if (!isRunningBroker) return new(next.Node);
+        if (!isRunningBroker) return Look.Ready(next.Node);
         var notPrepared = await _steps.Stop.PrepareAsync(cluster, next, token);
-        return notPrepared is null ? new(next.Node) : Look.Blocked(notPrepared);
+        return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
     }
 
     /// <summary>These checks come last, because a slave may need its restart to connect, and a new one copies its log first.</summary>
@@ -303,7 +304,7 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         NoteUnrepaired(cluster.Nodes.Select(node => BrokerChecks.FailedRepairOf(node, deployment)).OfType<DoctorFinding>());
         NoteUnrepaired(await new NodeFileChecks(cluster, deployment, token).RunAsync());
         await NoteMissingAccountsAsync(cluster, token);
-        return new(Next: null);
+        return Look.Ready(null);
     }
 
     /// <summary>A node that this run has started may be new, and gets its accounts from the set-up that follows.</summary>
@@ -356,12 +357,39 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
         };
     }
 
-    /// <param name="Next">Null when the look is blocked, and when all nodes have restarted.</param>
-    /// <param name="ForClients">How long clients still need to learn the routes before the next node may stop.</param>
-    /// <param name="IsStuck">Whether the next node must restart before the cluster can get into sync.</param>
-    /// <param name="WhyNot">Why no node can stop yet; null unless the look is blocked.</param>
-    private sealed record Look(RecordedNode? Next, TimeSpan ForClients = default, bool IsStuck = false, string? WhyNot = null)
+    private enum LookState
     {
-        public static Look Blocked(string why) => new(Next: null, WhyNot: why);
+        /// <summary>No node can stop yet.</summary>
+        Blocked,
+
+        /// <summary>The cluster can spare the next node, but clients may still have former routes.</summary>
+        AwaitingClients,
+
+        /// <summary>The next node must restart before the cluster can get into sync.</summary>
+        Stuck,
+
+        /// <summary>The next node may stop, or none is left.</summary>
+        Ready,
+    }
+
+    private sealed record Look(LookState State)
+    {
+        /// <summary>Empty unless the look is blocked.</summary>
+        public string WhyNot { get; private init; } = "";
+
+        /// <summary>Null when the look is blocked, and when all nodes have restarted.</summary>
+        public RecordedNode? Next { get; private init; }
+
+        /// <summary>How long clients still need to learn the routes before <see cref="Next"/> may stop.</summary>
+        public TimeSpan ForClients { get; private init; }
+
+        public static Look Blocked(string why) => new(LookState.Blocked) { WhyNot = why };
+
+        public static Look AwaitingClients(RecordedNode next, TimeSpan remaining) =>
+            new(LookState.AwaitingClients) { Next = next, ForClients = remaining };
+
+        public static Look Stuck(RecordedNode replica) => new(LookState.Stuck) { Next = replica };
+
+        public static Look Ready(RecordedNode? next) => new(LookState.Ready) { Next = next };
     }
 }

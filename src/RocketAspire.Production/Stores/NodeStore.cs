@@ -72,7 +72,7 @@ internal sealed class NodeStore
     }
 
     /// <returns>Null when the step has succeeded; otherwise its error.</returns>
-    public Task<string?> WhyNotRunAsync(string step) => ToolException.WhyFailedAsync(() => RunAsync(step));
+    public Task<string?> WhyNotRunAsync(string step) => FailureText.WhyFailedAsync(() => RunAsync(step));
 
     public async Task<StoreState> InspectAsync()
     {

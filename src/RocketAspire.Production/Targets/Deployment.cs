@@ -79,7 +79,7 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <summary>Finishes a restart whose program has ended half way, or whose node the user had to stop.</summary>
     /// <returns>Null when the node runs; otherwise the reason.</returns>
     public Task<string?> WhyNotStartedAsync(RecordedNode node, CancellationToken token) =>
-        ToolException.WhyFailedAsync(() => FinishRestartAsync(node, token));
+        FailureText.WhyFailedAsync(() => FinishRestartAsync(node, token));
 
     /// <summary>Returns when the former process has ended and the new one is on its way.</summary>
     public abstract Task RestartAsync(RecordedNode node, CancellationToken token);

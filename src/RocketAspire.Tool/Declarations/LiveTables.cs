@@ -51,7 +51,8 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
         var isMixed = attributes.GetValueOrDefault(TopicAttributes.MessageType) is "MIXED" or "UNSPECIFIED";
         var (queues, kind) = (Agreed(configs.Select(static one => one.WriteQueueNums), "queues"), Agreed(kinds, "kind"));
         var isOutOfRange = queues is < 1 or > DeclaredTopic.MaxQueues;
-        if (isOutOfRange) note($"topic {name} has {queues} queues, and a file allows 1 to {DeclaredTopic.MaxQueues}, so it leaves that out");
+        if (isOutOfRange)
+            note($"topic {name} has {queues} queues, and a file allows 1 to {DeclaredTopic.MaxQueues}, so it leaves that out");
         return new(name)
         {
             Queues = isOutOfRange ? null : queues,

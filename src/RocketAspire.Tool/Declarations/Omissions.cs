@@ -48,7 +48,9 @@ internal static class Omissions
                 Add("topics", topic.Name, OfTopics, master.Tables.Topics.GetValueOrDefault(topic.Name), topic.On(null, master.Abilities));
             foreach (var group in file.Groups!)
                 Add("groups", group.Name, OfGroups, master.Tables.Groups.GetValueOrDefault(group.Name), group.On(null, master.Abilities));
-            omitted.AddRange((await ModesAsync(call, master.Broker.Address))
+            // Brokers before 5.0 have no modes.
+            var modes = await MasterTables.ModesAsync(call, master.Broker.Address).UnlessRefusedAsync() ?? [];
+            omitted.AddRange(modes
                 .Where(one => one.Mode == "POP" && live.Owns(one.ConsumerGroup))
                 .Select(static one => ("groups", "the request mode pop", one.ConsumerGroup)));
         }
@@ -63,18 +65,5 @@ internal static class Omissions
         void Add<T>(string subject, string name, (string Name, Func<T, object?> Of)[] settings, T? now, T applied) where T : class =>
             omitted.AddRange(settings.Where(one => now is not null && !Equals(one.Of(now), one.Of(applied)))
                 .Select(one => (subject, one.Name, name)));
-    }
-
-    private static async Task<List<MessageRequestMode>> ModesAsync(OperationContext call, string master)
-    {
-        try
-        {
-            return await MasterTables.ModesAsync(call, master);
-        }
-        catch (RocketMQResponseException)
-        {
-            // Brokers before 5.0 have no modes.
-            return [];
-        }
     }
 }

@@ -38,7 +38,7 @@ internal static class LocalPlan
 
         var topology = At(portOffset = offset);
         return PortCheck.FirstTaken(topology, bind) is { } taken
-            ? throw new RocketMQSettingException(taken, RocketMQSettingException.Machine)
+            ? throw RocketMQSettingException.OfMachine(taken)
             : new PlacedCluster(topology, folder, settings.HasPortOffset ? null : PortBlock.TryUsual());
 
         EmbeddedPlacement Placement(int at) =>

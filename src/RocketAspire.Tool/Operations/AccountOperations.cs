@@ -184,24 +184,12 @@ internal static class AccountOperations
         if (version > 0) return version;
         // A broker inside a test has accounts without these settings.
         var users = call.Admin.Users.ListAsync(broker, cancellationToken: call.Token);
-        if (await AnswersAsync(users)) return 2;
-        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token))) return 1;
+        if (await users.UnlessRefusedAsync() is not null) return 2;
+        if (await call.Admin.Acl.GetAsync(broker, call.Token).UnlessRefusedAsync() is not null) return 1;
         var refusesStrangers = call.Connection.Options.Credentials is not null
             && await SignIn.TryAsync(call, broker, "rocketmq-no-such-account", "no-secret")
             == SignInAnswer.NoAccount;
         return refusesStrangers ? 1 : 0;
-    }
-
-    private static async Task<bool> AnswersAsync<T>(Task<T> request)
-    {
-        try
-        {
-            return await request is not null;
-        }
-        catch (RocketMQResponseException)
-        {
-            return false;
-        }
     }
 
     private static CreateAccessConfigRequestHeader Edit(OperationCall call, AclAccountInfo? before) => new()

@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
@@ -92,7 +93,6 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code)
     {
         var answer = await connection.AskAsync(address, RemotingCommand.CreateRequest(code), token, Timeout).ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
-        return answer.Body;
+        return answer.Demand(address, code).Body;
     }
 }

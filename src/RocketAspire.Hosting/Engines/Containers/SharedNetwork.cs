@@ -71,5 +71,5 @@ internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot
     }
 
     private RocketMQSettingException Failure(string reason) =>
-        new($"--engine container: {program.Name} can't publish the cluster's ports: {reason}", RocketMQSettingException.Machine);
+        RocketMQSettingException.OfMachine($"--engine container: {program.Name} can't publish the cluster's ports: {reason}");
 }

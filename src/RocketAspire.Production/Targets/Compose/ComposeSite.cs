@@ -8,30 +8,6 @@ using RocketAspire.Production.Publishing.Records;
 
 namespace RocketAspire.Production.Targets.Compose;
 
-/// <param name="Volumes">Their names without the project's.</param>
-/// <param name="Owner">The mark of the application that has deployed it; null when none has.</param>
-internal sealed record ComposeState(IReadOnlyList<ComposeContainer> Containers, IReadOnlyList<string> Volumes, string? Owner)
-{
-    public bool IsEmpty => Containers.Count == 0 && Volumes.Count == 0;
-
-    public IEnumerable<ComposeContainer> Nodes =>
-        Containers.Where(static one => one.Revision is not null && one.Service != ComposePublisher.ProxyName);
-
-    /// <summary>Each name once, in the order of the alphabet.</summary>
-    public static SortedSet<string> ServicesOf(IEnumerable<ComposeContainer> containers) =>
-        new(containers.Select(static one => one.Service), StringComparer.Ordinal);
-
-    /// <summary>The folder from which a user has started the containers, without a deployment.</summary>
-    /// <returns>Null when it is the own folder, when a deployment has marked the project, or when there are no containers.</returns>
-    public string? UsersFolder(string ownFolder)
-    {
-        if (Owner is not null) return null;
-        var folders = Containers.Select(static one => one.Folder).OfType<string>().ToList();
-        var runsFromOwnFolder = folders.Exists(folder => Path.GetRelativePath(folder, ownFolder) == ".");
-        return runsFromOwnFolder ? null : folders.FirstOrDefault();
-    }
-}
-
 /// <summary>The Docker or Podman to which Aspire deploys. These questions need no file, because some precede the publish.</summary>
 internal sealed class ComposeSite(IDeployContext context) : DeploySite
 {
@@ -120,5 +96,5 @@ internal sealed class ComposeSite(IDeployContext context) : DeploySite
         .Any(kind => answer.Error.Contains("no such " + kind, StringComparison.OrdinalIgnoreCase));
 
     private static RocketMQSettingException Unread(OuterProgram engine, ProgramAnswer answer) =>
-        new($"{engine} doesn't answer: {answer.Reason}", RocketMQSettingException.Machine);
+        RocketMQSettingException.OfMachine($"{engine} doesn't answer: {answer.Reason}");
 }

@@ -62,7 +62,7 @@ internal sealed class ComposeWatch(ComposeSite site, DeployedCluster cluster, IR
     private void DemandNotRefused(List<ComposeContainer> containers)
     {
         var refusal = containers.Select(one => StartGuard.RefusalIn(one.HealthOutput, cluster.Folder)).OfType<string>().FirstOrDefault();
-        if (refusal is not null) throw new RocketMQSettingException(refusal + ", and deploy again", RocketMQSettingException.Machine);
+        if (refusal is not null) throw RocketMQSettingException.OfMachine(refusal + ", and deploy again");
     }
 
     private async Task<List<ComposeContainer>> ContainersAsync()
@@ -87,13 +87,12 @@ internal sealed class ComposeWatch(ComposeSite site, DeployedCluster cluster, IR
         if (container.IsPaused)
         {
             var advice = $"run {engine} compose -p {cluster.Project} unpause {container.Service}, and deploy again";
-            return new($"{container.Service} {container.Trouble}; {advice}", RocketMQSettingException.Machine);
+            return RocketMQSettingException.OfMachine($"{container.Service} {container.Trouble}; {advice}");
         }
 
         var log = await engine.AskAsync("logs", "--tail", "60", container.Id).ConfigureAwait(false);
         var lines = ProgramAnswer.EndOfLog(log.Output, log.Error);
-        return new(
-            $"{before}{container.Service} {container.Trouble}{(lines.Length == 0 ? "" : ", and its log ends with: " + lines)}",
-            RocketMQSettingException.Machine);
+        return RocketMQSettingException.OfMachine(
+            $"{before}{container.Service} {container.Trouble}{(lines.Length == 0 ? "" : ", and its log ends with: " + lines)}");
     }
 }

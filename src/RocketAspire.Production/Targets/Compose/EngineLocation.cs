@@ -24,7 +24,7 @@ internal sealed class EngineLocation(OuterProgram compose, IReadOnlyList<int> po
         return _isLocal;
     }
 
-    public static async Task<bool> IsOpenAsync(IPEndPoint endpoint, CancellationToken token)
+    private static async Task<bool> IsOpenAsync(IPEndPoint endpoint, CancellationToken token)
     {
         using var client = new TcpClient(endpoint.AddressFamily);
         try

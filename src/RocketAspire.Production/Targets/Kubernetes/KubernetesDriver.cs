@@ -54,8 +54,8 @@ internal sealed record KubernetesDriver(OuterProgram Kubectl, TimeProvider Time)
     {
         var answer = await Kubectl.AskAsync(["get", .. what, "--ignore-not-found", "-o", "json"]).ConfigureAwait(false);
         if (answer.IsGood || IsBarred(answer)) return KubernetesObject.Parse(answer.Output);
-        throw new RocketMQSettingException(
-            $"kubectl can't read {string.Join(' ', what)}: {answer.Reason}", RocketMQSettingException.Machine);
+        throw RocketMQSettingException.OfMachine(
+            $"kubectl can't read {string.Join(' ', what)}: {answer.Reason}");
     }
 
     public async Task CreateAsync(string manifest, params string[] options)

@@ -29,7 +29,7 @@ internal sealed class KubernetesSetup(KubernetesDriver driver, string cluster, F
             await driver.CreateAsync(manifest).ConfigureAwait(false);
             await watch.UntilAsync(["wait", "--for=condition=complete", Job], HasEndedAsync).ConfigureAwait(false);
             if (_failure is null) return await PassLogAsync(driver.Kubectl).ConfigureAwait(false);
-            throw new RocketMQSettingException($"the set-up of {cluster} failed: {_failure}", RocketMQSettingException.Machine);
+            throw RocketMQSettingException.OfMachine($"the set-up of {cluster} failed: {_failure}");
         }
         catch
         {

@@ -35,7 +35,7 @@ internal sealed class KubernetesWatch(
         {
             var answer = await driver.Kubectl.AskAsync([.. wait, KubernetesDriver.OneWait]).ConfigureAwait(false);
             if (answer.IsGood) return;
-            if (answer.IsLate) throw new RocketMQSettingException(answer.Reason, RocketMQSettingException.Machine);
+            if (answer.IsLate) throw RocketMQSettingException.OfMachine(answer.Reason);
             var error = KubernetesDriver.HasTimedOut(answer) ? null : answer.Reason;
             List<KubernetesObstacle> obstacles = [];
             try
@@ -55,9 +55,8 @@ internal sealed class KubernetesWatch(
             if (isOver)
             {
                 string?[] facts = [error ?? answer.Reason, _progress, $"see {driver.Kubectl} get pods"];
-                throw new RocketMQSettingException(
-                    $"the wait for {wait[^1]} of {cluster.Name} failed: {string.Join("; ", facts.OfType<string>())}",
-                    RocketMQSettingException.Machine);
+                throw RocketMQSettingException.OfMachine(
+                    $"the wait for {wait[^1]} of {cluster.Name} failed: {string.Join("; ", facts.OfType<string>())}");
             }
 
             if (error is not null) await Task.Delay(PauseAfterError, driver.Time, driver.Kubectl.Token).ConfigureAwait(false);
@@ -161,8 +160,7 @@ internal sealed class KubernetesWatch(
             if (ProgramAnswer.EndOfLog(log.Output) is { Length: > 0 } lines) reason += ", and its log ends with: " + lines;
         }
 
-        return new(
-            $"in the namespace {cluster.Project}, {obstacle.What}: {reason}; {obstacle.Advice}; then deploy again",
-            RocketMQSettingException.Machine);
+        return RocketMQSettingException.OfMachine(
+            $"in the namespace {cluster.Project}, {obstacle.What}: {reason}; {obstacle.Advice}; then deploy again");
     }
 }
