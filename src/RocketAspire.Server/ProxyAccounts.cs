@@ -33,7 +33,7 @@ internal static class ProxyAccounts
         file = Path.GetFullPath(file);
         if (!File.Exists(file)) throw new CommandException($"proxy: --acl: there is no file {file}");
         var folder = Path.GetDirectoryName(file)!;
-        return new AclOptions(folder, file, Path.Combine(folder, "acl"));
+        return new AclOptions(file, Path.Combine(folder, "acl"));
     }
 
     /// <summary>With the users and policies that brokers keep (ACL 2.0), where the settings or <c>--users</c> say so.</summary>

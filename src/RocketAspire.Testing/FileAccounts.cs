@@ -13,7 +13,7 @@ internal sealed class FileAccounts : AccessControl
 
     public FileAccounts(IReadOnlyList<RocketMQTestAccount> accounts, string folder)
     {
-        _files = new AclOptions(folder, Path.Combine(folder, "plain_acl.yml"), Path.Combine(folder, "acl"));
+        _files = new AclOptions(Path.Combine(folder, "plain_acl.yml"), Path.Combine(folder, "acl"));
         Directory.CreateDirectory(folder);
         File.WriteAllText(_files.DefaultFile, Write(accounts));
     }

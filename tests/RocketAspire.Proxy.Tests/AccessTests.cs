@@ -41,7 +41,7 @@ public sealed class AccessTests : IAsyncLifetime
             Ct
         );
         _accounts = AclV1Accounts.Open(
-            new AclOptions(_folder.Path, path, Path.Combine(_folder.Path, "conf", "acl")),
+            new AclOptions(path, Path.Combine(_folder.Path, "conf", "acl")),
             TimeProvider.System,
             NullLoggerFactory.Instance
         );

@@ -14,6 +14,8 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
 {
     private sealed record Lag(string LiteTopic, long Messages, long OldestAt);
 
+    private sealed record Extent(long First, long End, long LastStoredAt);
+
     public byte[] OfBroker()
     {
         var parents = tables.Topics.Names.Select(lite.Follow).OfType<LiteParent>().ToList();
@@ -53,7 +55,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
     {
         if (lite.Follow(topic) is not { } parent) return null;
         var clients = lite.Subscriptions.Of(topic, liteTopic).ToList();
-        var queue = parent.Queues.GetValueOrDefault(liteTopic);
+        var queue = ExtentOf(parent, liteTopic);
         if (queue is null && clients.Count == 0) return null;
         var json = FastJsonWriter.StartBody();
         json.Property("liteTopic", liteTopic);
@@ -81,7 +83,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
     {
         var client = lite.Subscriptions.Find(asked.ClientId);
         var names = client is { TakesAll: true } && lite.Follow(client.Topic) is { } parent
-            ? [.. parent.Queues.Keys]
+            ? NamesIn(parent)
             : client?.LiteTopics.ToList();
         var json = FastJsonWriter.StartBody();
         json.Property("clientId", asked.ClientId);
@@ -100,7 +102,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
     public byte[]? OfGroup(string group, string? liteTopic, int most)
     {
         if (GroupAttributes.LiteTopicOf(tables.Groups.Peek(group)) is not { } topic || lite.Follow(topic) is not { } parent) return null;
-        var names = string.IsNullOrEmpty(liteTopic) ? [.. parent.Queues.Keys] : new[] { liteTopic };
+        var names = string.IsNullOrEmpty(liteTopic) ? NamesIn(parent) : [liteTopic];
         var lags = names.Select(name => LagOf(parent, name, group)).OfType<Lag>().ToList();
         var json = FastJsonWriter.StartBody();
         json.Property("earliestUnconsumedTimestamp", lags.Count == 0 ? -1 : lags.Min(static lag => lag.OldestAt));
@@ -108,7 +110,7 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         Write(json, "lagCountTopK", lags.OrderByDescending(static lag => lag.Messages).Take(most));
         Write(json, "lagTimestampTopK", lags.OrderBy(static lag => lag.OldestAt).Take(most));
         json.Property("liteTopic", liteTopic);
-        if (names is [var only] && parent.Queues.GetValueOrDefault(only) is { } queue)
+        if (names is [var only] && ExtentOf(parent, only) is { } queue)
         {
             json.StartObject("liteTopicOffsetWrapper");
             json.Property("brokerOffset", queue.End);
@@ -135,6 +137,17 @@ internal sealed class LiteReports(LiteService lite, ReplicatedTables tables)
         }
 
         json.EndArray();
+    }
+
+    private static List<string> NamesIn(LiteParent parent)
+    {
+        lock (parent.Gate) return [.. parent.Queues.Keys];
+    }
+
+    private static Extent? ExtentOf(LiteParent parent, string liteTopic)
+    {
+        lock (parent.Gate)
+            return parent.Queues.TryGetValue(liteTopic, out var queue) ? new(queue.First, queue.End, queue.LastStoredAt) : null;
     }
 
     private Lag? LagOf(LiteParent parent, string liteTopic, string group)

@@ -151,7 +151,7 @@ internal static partial class Log
     public static partial void RetryRefused(ILogger logger, long offset, string topic, int queueId, string group, string reason);
 
     [LoggerMessage(
-        80, LogLevel.Warning,
+        89, LogLevel.Warning,
         "A record of pops is damaged: group {Group} gets the messages of {Topic}/{QueueId} again from offset {Offset}")]
     public static partial void PopsRepeated(ILogger logger, string group, string topic, int queueId, long offset);
 

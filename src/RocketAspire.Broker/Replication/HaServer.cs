@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
@@ -26,7 +27,8 @@ internal sealed class HaServer(
     private readonly Lock _lock = new();
 
     // By slave: a second connection of the same slave ends the first, which the slave must have given up.
-    private readonly Dictionary<long, HaConnection> _connections = [];
+    // Changed under _lock; acknowledgements read it without.
+    private readonly ConcurrentDictionary<long, HaConnection> _connections = [];
     private readonly HashSet<Task> _running = [];
     private long _plainSlaves;
 
@@ -236,7 +238,7 @@ internal sealed class HaServer(
         {
             if (_connections.GetValueOrDefault(slave.Id) == connection)
             {
-                _connections.Remove(slave.Id);
+                _connections.TryRemove(slave.Id, out _);
                 acks.OnSlaveGone(slave.Id);
             }
         }

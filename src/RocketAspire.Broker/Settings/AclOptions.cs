@@ -4,10 +4,9 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Broker.Settings;
 
 /// <summary>Where the rule files of ACL 1.0 are.</summary>
-/// <param name="Home">Admin calls may change files below this folder only.</param>
 /// <param name="DefaultFile">Takes accounts that are new, and the global white addresses.</param>
 /// <param name="Folder">Further files, also in folders below.</param>
-internal sealed record AclOptions(string Home, string DefaultFile, string Folder)
+internal sealed record AclOptions(string DefaultFile, string Folder)
 {
     /// <summary>How often the files are looked at.</summary>
     public TimeSpan WatchInterval { get; init; } = TimeSpan.FromSeconds(1);
@@ -30,7 +29,6 @@ internal sealed record AclOptions(string Home, string DefaultFile, string Folder
         var conf = isHome ? Path.Combine(home, "conf") : home;
         var named = environment(FileVariable);
         return new AclOptions(
-            home,
             string.IsNullOrEmpty(named) ? Path.Combine(conf, "plain_acl.yml") : Path.GetFullPath(named.TrimStart('/'), home),
             Path.Combine(conf, "acl")
         );

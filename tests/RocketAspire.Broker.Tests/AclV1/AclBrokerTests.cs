@@ -194,7 +194,7 @@ public sealed class AclBrokerTests : TemporaryFolderCase
         {
             ListenPort = port,
             HaListenPort = port + 1,
-            Acl = new AclOptions(Folder.Path, File(), Folder["acl"]),
+            Acl = new AclOptions(File(), Folder["acl"]),
         });
     }
 }

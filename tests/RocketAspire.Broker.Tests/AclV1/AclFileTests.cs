@@ -255,22 +255,21 @@ public sealed class AclFileTests : IAsyncDisposable
     public void The_rules_lie_in_conf_of_the_home_or_beside_the_settings_file()
     {
         Assert.Equal(
-            At("/opt/mq", "/opt/mq/conf/plain_acl.yml", "/opt/mq/conf/acl"),
+            At("/opt/mq/conf/plain_acl.yml", "/opt/mq/conf/acl"),
             Locate("", "/etc/x/broker.conf", ("ROCKETMQ_HOME", "/opt/mq"))
         );
         Assert.Equal(
-            At("/srv", "/srv/conf/plain_acl.yml", "/srv/conf/acl"),
+            At("/srv/conf/plain_acl.yml", "/srv/conf/acl"),
             Locate("rocketmqHome=/srv", "/etc/x/broker.conf", ("ROCKETMQ_HOME", "/opt/mq"))
         );
         Assert.Equal(
-            At("/opt/mq", "/opt/mq/conf/own.yml", "/opt/mq/conf/acl"),
+            At("/opt/mq/conf/own.yml", "/opt/mq/conf/acl"),
             Locate("", null, ("ROCKETMQ_HOME", "/opt/mq"), ("rocketmq.acl.plain.file", "/conf/own.yml"))
         );
-        Assert.Equal(At("/etc/x", "/etc/x/plain_acl.yml", "/etc/x/acl"), Locate("", "/etc/x/broker.conf"));
+        Assert.Equal(At("/etc/x/plain_acl.yml", "/etc/x/acl"), Locate("", "/etc/x/broker.conf"));
         Assert.Null(Locate("", null));
 
-        static AclOptions At(string home, string file, string folder) =>
-            new(Path.GetFullPath(home), Path.GetFullPath(file), Path.GetFullPath(folder));
+        static AclOptions At(string file, string folder) => new(Path.GetFullPath(file), Path.GetFullPath(folder));
     }
 
     private static AclOptions? Locate(string file, string? path, params (string Name, string Value)[] environment) =>
@@ -278,7 +277,7 @@ public sealed class AclFileTests : IAsyncDisposable
             environment.FirstOrDefault(pair => pair.Name == name).Value
         );
 
-    private AclOptions Options() => new(_folder.Path, DefaultFile, _folder["conf/acl"]) { WatchInterval = TimeSpan.FromMilliseconds(20) };
+    private AclOptions Options() => new(DefaultFile, _folder["conf/acl"]) { WatchInterval = TimeSpan.FromMilliseconds(20) };
 
     private AclV1Store Open(string rules)
     {

@@ -136,7 +136,7 @@ public sealed class AuthBrokerTests : TemporaryFolderCase
     public async Task Accounts_of_ACL_1_become_users_once()
     {
         await File.WriteAllTextAsync(Folder["plain_acl.yml"], AclRulesTests.Rules, Ct);
-        var options = On with { Migrate = new AclOptions(Folder.Path, Folder["plain_acl.yml"], Folder["acl"]) };
+        var options = On with { Migrate = new AclOptions(Folder["plain_acl.yml"], Folder["acl"]) };
         await using var broker = await StartAsync(options);
         var user = new AclCredentials("RocketMQ", "12345678");
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("topicB"), [1], broker.ClientOf(user))).Code);
@@ -156,7 +156,7 @@ public sealed class AuthBrokerTests : TemporaryFolderCase
     public async Task A_migration_without_a_file_does_not_claim_that_clients_are_refused()
     {
         var logs = new CollectedLogs();
-        var auth = On with { Migrate = new AclOptions(Folder.Path, Folder["plain_acl.yml"], Folder["acl"]) };
+        var auth = On with { Migrate = new AclOptions(Folder["plain_acl.yml"], Folder["acl"]) };
         await using var broker = await TestBroker.StartAsync(options => options with { Auth = auth }, loggerFactory: logs);
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync(TestBroker.Header("a"), [1], broker.ClientOf(Root))).Code);
         Assert.False(logs.Contains(Folder["plain_acl.yml"]), logs.ToString());
