@@ -209,7 +209,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     public async ValueTask CommitAsync(CancellationToken cancellationToken = default)
     {
         if (_current is { } current && current.Turn == _flow.Value) current.Queue.Finish([current.Message], null);
-        foreach (var queue in _session.Queues.All) _session.Offsets.Note(queue.Queue, queue.Progress);
+        foreach (var queue in _session.Queues.All) queue.NoteProgress(_session.Offsets);
         if (await _session.PersistAsync(cancellationToken).ConfigureAwait(false) is not [var (_, reason), ..]) return;
         if (Failures.IsTransport(reason)) throw new RocketMQBrokersUnavailableException(reason) { IsOfReceiver = false };
         ExceptionDispatchInfo.Throw(reason);

@@ -59,27 +59,48 @@ public sealed class OffsetCorrectionTests : OnScriptedCluster
     public async Task A_consumer_that_stops_during_a_reset_stores_the_new_offset_of_each_queue()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 2, "broker-a");
-        var (broker, resetting) = (cluster["broker-a"], new TaskCompletionSource());
+        var broker = cluster["broker-a"];
         MessageQueue[] queues = [new(ScriptedCluster.Topic, "broker-a", 0), new(ScriptedCluster.Topic, "broker-a", 1)];
         foreach (var queue in queues) broker.Content.Store(queue.QueueId, Bodies("old", 5));
         await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), Received.HandleAsync, Ct);
         await Eventually.TrueAsync("the progress", () => queues.All(queue => broker.Content.Progress("consumers", queue.QueueId) == 5));
-        broker.Script = async (_, request, work) =>
-        {
-            var isFirstOfReset = request.ExtFields["commitOffset"] == "2" && resetting.TrySetResult();
-            return isFirstOfReset ? null : await work();
-        };
         consumer.Pause();
 
-        var body = new Protocol.Bodies.QueueOffsetsBody([.. queues.Select(static queue => KeyValuePair.Create(queue, 2L))]);
-        var fields = new ExtFields { ["topic"] = ScriptedCluster.Topic, ["group"] = "consumers", ["timestamp"] = "0" };
-        fields["isForce"] = "true";
-        var reset = RemotingCommand.CreateRequest(RequestCode.ResetConsumerClientOffset, fields, body.Encode(quoteKeys: false));
-        _ = broker.ConnectionsOf(consumer.Client.ClientId).First().InvokeAsync(reset, Eventually.Limit, Ct).AsTask();
-        await resetting.Task.SoonAsync();
+        await BeginResetAsync(broker, consumer.Client, queues, offset: 2);
         await consumer.DisposeAsync();
 
         Assert.Equal([2, 2], queues.Select(queue => broker.Content.Progress("consumers", queue.QueueId)));
+    }
+
+    [Fact]
+    public async Task An_ordered_handler_that_ends_during_a_reset_leaves_the_new_offset_alone()
+    {
+        Broker.Content.Store(0, Bodies("old", 10));
+        var handler = new HeldHandler();
+        await using var consumer = await StartAsync(Cluster, orderly: true, handler);
+        await handler.Entered.SoonAsync();
+
+        await BeginResetAsync(Broker, consumer.Client, [new(ScriptedCluster.Topic, "broker-a", 0)], offset: 7);
+        handler.Release();
+        await consumer.DisposeAsync();
+
+        Assert.Equal(7, Broker.Content.Progress("consumers", 0));
+    }
+
+    [Fact]
+    public async Task A_commit_during_a_reset_stores_the_new_offset()
+    {
+        Broker.Content.Store(0, Bodies("old", 10));
+        var options = new RocketMQLitePullOptions { NameServers = Cluster.NameServers, Group = "consumers", AutoCommit = false };
+        await using var reader = await RocketMQLitePullConsumer.StartAsync(options, Ct);
+        MessageQueue[] queues = [new(ScriptedCluster.Topic, "broker-a", 0)];
+        await reader.AssignAsync(queues, Ct);
+        await Eventually.TrueAsync("a pull at the end", () => LastPull(Cluster) == 10);
+
+        await BeginResetAsync(Broker, reader.Client, queues, offset: 7);
+        await reader.CommitAsync(Ct);
+
+        Assert.Equal(7, Broker.Content.Progress("consumers", 0));
     }
 
     [Fact]
@@ -106,6 +127,25 @@ public sealed class OffsetCorrectionTests : OnScriptedCluster
         }
 
         Assert.Equal(-1, broker.Progress("consumers", 0));
+    }
+
+    /// <summary>The reset doesn't end, because the broker drops its first commit without an answer.</summary>
+    private static async Task BeginResetAsync(ScriptedBroker broker, RocketMQClient client, MessageQueue[] queues, long offset)
+    {
+        var resetting = new TaskCompletionSource();
+        broker.Script = async (_, request, work) =>
+        {
+            var isFirstOfReset = request.Code == RequestCode.UpdateConsumerOffset
+                && request.ExtFields.GetInt64("commitOffset", -1) == offset && resetting.TrySetResult();
+            return isFirstOfReset ? null : await work();
+        };
+        await Eventually.TrueAsync("a heartbeat", () => broker.ConnectionsOf(client.ClientId).Any());
+        var body = new Protocol.Bodies.QueueOffsetsBody([.. queues.Select(queue => KeyValuePair.Create(queue, offset))]);
+        var fields = new ExtFields { ["topic"] = ScriptedCluster.Topic, ["group"] = "consumers", ["timestamp"] = "0" };
+        fields["isForce"] = "true";
+        var reset = RemotingCommand.CreateRequest(RequestCode.ResetConsumerClientOffset, fields, body.Encode(quoteKeys: false));
+        _ = broker.ConnectionsOf(client.ClientId).First().InvokeAsync(reset, Eventually.Limit, Ct).AsTask();
+        await resetting.Task.SoonAsync();
     }
 
     /// <summary>All that is there has been fetched when this returns, and the handler stands at the first message.</summary>

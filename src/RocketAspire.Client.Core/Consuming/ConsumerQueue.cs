@@ -27,6 +27,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
     private long _next = -1;
     private int _running;
     private bool _dropped;
+    private bool _wasReset;
     private bool _ready;
 
     public MessageQueue Queue { get; } = queue;
@@ -220,7 +221,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
     {
         lock (_gate)
         {
-            if (_dropped && !evenIfDropped) return;
+            if (_wasReset || (_dropped && !evenIfDropped)) return;
             // An enumerator would be allocated for each delivery.
             for (var i = 0; i < messages.Count; i++)
             {
@@ -240,6 +241,9 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
             if (_room is not null && HasRoom()) WakeFetcher();
         }
     }
+
+    /// <summary>A dropped queue ignores the call.</summary>
+    public void NoteProgress(IOffsetStore offsets) => Finish([], offsets);
 
     public void Return(IReadOnlyList<RocketMQReceivedMessage> messages)
     {
@@ -264,6 +268,13 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
 
         _started.TrySetResult();
         Fetching.Cancel();
+    }
+
+    /// <summary>Drops the queue for good: not even an ordered handler that still runs notes a progress over the new offset.</summary>
+    public void DropForReset()
+    {
+        lock (_gate) _wasReset = true;
+        Drop();
     }
 
     /// <summary>Completes when no handler processes a message of this queue.</summary>

@@ -135,7 +135,7 @@ internal sealed class ConsumerSession : GroupSession
 
     public void Move(ConsumerQueue queue, long offset)
     {
-        queue.Drop();
+        queue.DropForReset();
         Tails.Find(queue.Queue)?.Forget();
         Offsets.Forget(queue.Queue);
         Offsets.Note(queue.Queue, offset);
