@@ -82,13 +82,17 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
         [];
 
     /// <summary>The check that UseInbox adds, or none. It runs inside all middleware, and so sees each call of the handler.</summary>
-    internal Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>? InboxCheck { get; set; }
+    internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> InboxChecks { get; } =
+        [];
 
     /// <summary>Whether the handler stays out of the service's inbox.</summary>
     internal bool DeclinesInbox { get; set; }
 
-    /// <summary>Registers the middleware and what it needs, which the container then checks and disposes as it does handlers.</summary>
-    internal Action<IServiceCollection>? AddMiddlewareServices { get; set; }
+    /// <summary>Registers the classes of the middleware, which the container then checks and disposes as it does handlers.</summary>
+    internal Action<IServiceCollection>? AddMiddlewareServices { get; private set; }
+
+    /// <summary>Registers what a middleware needs beside its class, such as a hosted service.</summary>
+    internal void AddServices(Action<IServiceCollection> add) => AddMiddlewareServices += add;
 
     /// <summary>Adds middleware that runs around this registration's handler. The middleware that you add first is the outermost.</summary>
     /// <typeparam name="T">The middleware. It is registered as a scoped service, unless the application registers it itself.</typeparam>

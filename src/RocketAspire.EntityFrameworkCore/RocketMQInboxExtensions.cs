@@ -62,14 +62,14 @@ public static class RocketMQInboxExtensions
         ArgumentNullException.ThrowIfNull(consumer);
         var keptFor = Checked(retention);
         if (consumer.DeclinesInbox) throw Contradiction();
-        if (consumer.InboxCheck is not null)
+        if (consumer.InboxChecks.Count > 0)
             throw new InvalidOperationException("the consumer already has an inbox, and a handler has one transaction: call UseInbox once");
-        consumer.AddMiddlewareServices += services =>
+        consumer.AddServices(services =>
         {
             InboxSetup<TContext>.Add(services, consumer);
             ContextOptions.Extend(services);
-        };
-        consumer.InboxCheck = new HandlerCalls<TContext>(consumer).InvokeAsync;
+        });
+        consumer.InboxChecks.Add(new HandlerCalls<TContext>(consumer).InvokeAsync);
         return consumer.Use(async (call, next, token) =>
         {
             var inbox = call.Services.GetService<InboxTransaction<TContext>>()
@@ -87,7 +87,7 @@ public static class RocketMQInboxExtensions
     public static RocketMQConsumerSettings WithoutInbox(this RocketMQConsumerSettings consumer)
     {
         ArgumentNullException.ThrowIfNull(consumer);
-        if (consumer.InboxCheck is not null) throw Contradiction();
+        if (consumer.InboxChecks.Count > 0) throw Contradiction();
         consumer.DeclinesInbox = true;
         return consumer;
     }

@@ -34,7 +34,7 @@ internal sealed class RegisteredHandler
         if (call.Type.TakesBatches) Options = Configured.Apply(Made, Options, static name => name == nameof(Options.ConsumeBatchSize));
         else Configured.Decline(nameof(Options.ConsumeBatchSize), "it needs AddRocketMQBatchConsumer");
         CheckSerializer();
-        _inbox = Settings.InboxCheck;
+        _inbox = Settings.InboxChecks.SingleOrDefault();
         // All broadcasting members would share the keys, so only one of them would get each message.
         var takesServiceInbox = _inbox is null && !Settings.DeclinesInbox && Options.MessageModel != MessageModel.Broadcasting;
         if (takesServiceInbox) _inbox = services.GetService<IServiceInbox>()?.For(services, Options.Group, Settings);

@@ -16,8 +16,11 @@ internal static class LocalStoreGuard
     {
         var marker = Path.Combine(broker.StoreDirectory, StartGuard.PartialMarker);
         if (File.Exists(marker))
+        {
             throw RocketMQSettingException.OfMachine(
                 $"the store of {broker.Name} is a partial copy; complete the copy, and then delete {marker}");
+        }
+
         if (recoversItself || !broker.IsMaster) return;
         try
         {
